@@ -45,6 +45,7 @@ export {
   defaultGateways,
   defaultInterfaces,
   defaultRoutes,
+  firstDefaultGateways,
   hostRouteInterfaces,
   linkRoutes,
 } from "./routes.ts";

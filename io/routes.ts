@@ -54,6 +54,11 @@ export function linkRoutes(read: (path: string) => string = readBeginning): Map<
   return routesOnLink(read, ({ address, length }) => length > 0 && length < familyBits(address.family));
 }
 
+/** Like {@link defaultGateways}, but it takes little time, and may miss gateways if the node has very many routes. */
+export function firstDefaultGateways(): string[] {
+  return defaultGateways(readBeginning);
+}
+
 /** The interfaces with a route to a single host on their link. */
 export function hostRouteInterfaces(read: (path: string) => string = readBeginning): string[] {
   return [...routesOnLink(read, ({ address, length }) => length === familyBits(address.family)).keys()];

@@ -31,7 +31,8 @@ export function openOutputs(
       log[level](message, fields);
       return;
     }
-    if (event.type === "interfaces") send({ type: "gateways", gateways: defaultGateways() });
+    if (event.type === "interfaces" || event.type === "default-routes-changed")
+      send({ type: "gateways", gateways: defaultGateways() });
     // Thousands of addresses have the same interfaces, so their events share one list to save memory.
     send(event.type === "announced" ? { ...event, interfaces: sharedValue(event.interfaces) } : event);
   });

@@ -26,6 +26,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { reasonSchema, skippedServiceSchema, stoppedFeatureSchema } from "#core/cluster/shapes/mod.ts";
 import { configurationStateAnnotations, serviceAnnotations } from "#core/config/mod.ts";
+import { parseAddresses } from "#core/net/mod.ts";
 import {
   addressesOnNodes,
   avoidsDeadNodes,
@@ -305,17 +306,20 @@ function summaryOf(
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
 }
 
-/** The interfaces that have the address of a Service, a MAC that several nodes have, or one that a conflict names. */
+/** The interfaces that have an address of a pool or a Service, a MAC that several nodes have, or one that a conflict names. */
 function conflictingInterfaces(
   state: ClusterState,
   { interfaces = [] }: SpeakerState,
   macs: ReadonlyMap<string, unknown>,
 ): SpeakerState["interfaces"] {
   const inConflicts = new Set(state.speakers.announcers.conflicts().map(({ mac }) => mac));
+  const isShown = (text: string): boolean =>
+    addressesOnNodes(state).has(text) ||
+    parseAddresses([text]).some((address) => state.allocations.allocator.reservations.isOccupied(address));
   const found = interfaces
     .map((each) => ({
       ...each,
-      addresses: each.addresses.filter((address) => addressesOnNodes(state).has(address)),
+      addresses: each.addresses.filter(isShown),
     }))
     .filter(
       ({ addresses, answered, mac }) =>

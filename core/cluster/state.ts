@@ -26,6 +26,7 @@ import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
 import { Moments } from "./moments.ts";
+import { KnownNetwork } from "./network_addresses.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import { peersOf } from "./nodes.ts";
 import type { OwnPod } from "./own_pods.ts";
@@ -168,6 +169,10 @@ export class ClusterState {
   /** The nodes that a prediction assumes to have failed. */
   readonly failedNodes = new Set<string>();
   readonly #allocations: ServiceAllocations;
+  /** A prediction shares it with the real state. */
+  readonly #network: KnownNetwork;
+  /** The revision of the network that the allocations have. */
+  #networkRevision = 0;
   readonly #groups = new AddressGroups();
   readonly #services = new Map<string, ServiceRecord>();
   readonly #byStatus: Record<ServiceStatus, Set<ServiceRecord>> = {
@@ -201,6 +206,7 @@ export class ClusterState {
       contact: { api: { connected: true, since: now.wallMs }, denials: [] },
     });
     this.speakers = basis?.speakers ?? new SpeakerReports();
+    this.#network = basis ? basis.#network : new KnownNetwork();
     this.nodeVerdicts = basis?.nodeVerdicts ?? new Table();
     this.workingSessions = basis?.workingSessions ?? new WorkingSessions();
     this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
@@ -272,7 +278,8 @@ export class ClusterState {
   nextDeadline(): SteadyMs {
     // A sum of fractions may round down, and the tick would come too early.
     const agedAt = (this.endpointHistory.next ?? Infinity) + 1;
-    return Math.min(this.allocations.nextDeadline(), agedAt, this.#settleAt, ...this.#ticks);
+    const ownAt = Math.min(agedAt, this.#settleAt, ...this.#ticks);
+    return Math.min(this.allocations.nextDeadline(), this.#network.nextDeadline(), ownAt);
   }
 
   apply(event: ClusterEvent, now: Moment): StateChanges {
@@ -287,7 +294,7 @@ export class ClusterState {
       areFactsChanged = false,
       isOverwritten = false,
     } = allocationEvents.has(event.type) ? this.#store(event) : this.#storeOptional(() => this.#store(event));
-    const decided = due.length === 0 ? decisions : [...due, ...decisions];
+    const decided = [...due, ...decisions, ...this.#followNetwork()];
     const isSettled = event.type === "role" || event.type === "ownFailures" || this.#settleAt <= now.steadyMs;
     if (isSettled || areFactsChanged) this.#settled.set({});
     if (isSettled) this.#settleAt = Infinity;
@@ -331,6 +338,19 @@ export class ClusterState {
     }
   }
 
+  /** Nothing is decided before the first role, so the nodes' first list costs one update and not one for each node. */
+  #followNetwork(): Decision[] {
+    if (!this.basis) this.#network.tick(this.now.steadyMs);
+    const isOutdated = this.#networkRevision !== this.#network.revision;
+    return isOutdated && this.#allocations.phase !== "adopting" ? this.#setNetwork() : [];
+  }
+
+  #setNetwork(): Decision[] {
+    this.#networkRevision = this.#network.revision;
+    this.#index.changed();
+    return this.#allocations.setNetwork(this.#network.addresses(this.config));
+  }
+
   /** Endpoints that were listed at the start count as old, as for a speaker. */
   #agedEndpoints(): Iterable<string> {
     const { basis, allocations, endpointHistory, now } = this;
@@ -366,6 +386,7 @@ export class ClusterState {
         return { areFactsChanged: true };
       case "node":
         if (!event.view && !this.basis) this.workingSessions.forget(event.name);
+        if (!this.basis) this.#network.setNode(event.name, event.view, this.now.steadyMs);
         return { areFactsChanged: this.nodes.put(event.name, event.view) };
       case "namespace":
         this.namespaces.put(event.name, event.labels);
@@ -375,7 +396,11 @@ export class ClusterState {
         this.#configuration.set(event.configuration);
         this.#index.changed();
         if (!this.basis) this.endpointHistory.setDelays(endpointDelays(config));
-        return { decisions: allocations.setPools(config.pools, heldPools, lostPools), areFactsChanged: true };
+        const decisions = [
+          ...this.#setNetwork(),
+          ...allocations.setPools(config.pools, heldPools, lostPools),
+        ];
+        return { decisions, areFactsChanged: true };
       }
       case "storedFindings":
         this.storedFindings.put(event.pool, event.findings.length > 0 ? event.findings : undefined);
@@ -384,7 +409,7 @@ export class ClusterState {
         this.otherWriters.replace(new Map());
         this.#latest.put("apiAddress", undefined);
         if (event.role === "leader") this.#latest.put("leaderFailures", undefined);
-        this.#index.changed();
+        this.#setNetwork();
         return {
           decisions: event.role === "leader" ? allocations.startAllocating() : allocations.becomeStandby(),
         };
@@ -492,6 +517,7 @@ export class ClusterState {
     const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
     if (areFactsChanged) this.#judgeNodes();
     if (event.type === "speakerState") this.#observeSessions(event.state);
+    if (event.type === "speakerState" && !this.basis) this.#network.setReport(event.state, now.steadyMs);
     if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
     if (event.type === "speakerPod") this.#tickAfterKill(event.view);
     if (!known) this.#tickAfter(graceMs.firstReport);

@@ -35,7 +35,7 @@ export interface AddressUse {
   readonly holdings: Holding[];
   /** The holder of each port; undefined if the address is not shared under a key. */
   ports: Map<string, Holding> | undefined;
-  /** Services for which it is reserved. */
+  /** Services for which it is reserved. The list is empty if the network occupies the address (occupied.ts). */
   reservedFor: readonly string[] | undefined;
   /**
    * The last holder, which can have it again at once while others wait. Never set together with holders or a

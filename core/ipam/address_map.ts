@@ -56,7 +56,7 @@ function cellsOf(block: AddressBlock, size: bigint): AddressCell[] {
       used: count,
       state: size === 1n ? stateOf(block, from, record) : count === 0 ? "free" : "used",
       ...(holder !== undefined && { holder }),
-      ...(reservedFor && { reservedFor }),
+      ...(reservedFor?.length && { reservedFor }),
       ...(coolsUntilMs !== undefined && { coolsUntilMs }),
     };
   });

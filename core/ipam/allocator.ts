@@ -154,7 +154,7 @@ export class Allocator {
     if (!block) return this.outlives(pool) ? "address.kept-removed" : "address.kept-pool-held";
     if (block.excludes(address.value)) return "address.kept-excluded";
     const owners = block.at(address.value)?.reservedFor;
-    if (!owners || owners.includes(service)) return undefined;
+    if (!owners?.length || owners.includes(service)) return undefined;
     return this.reservations.isOnlyExternal(address) ? "external.kept" : "address.kept-reserved";
   }
 

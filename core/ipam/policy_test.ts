@@ -107,7 +107,7 @@ describe("reservations", () => {
     expect(use(allocator)).toBe("4 1 1 0 0 0");
     expect([give(allocator, "b"), give(allocator, "c")]).toEqual(["p: 10.0.0.2", "p: 10.0.0.3"]);
     expect(give(allocator, "d")).toBe(
-      'pool "p" has no free IPv4 address: 3 of 4 are in use, 1 are reserved for other Services, 0 cool down before they are reused',
+      'pool "p" has no free IPv4 address: 3 of 4 are in use, 1 are reserved for other Services or belong to nodes or routers, 0 cool down before they are reused',
     );
     expect(give(allocator, "db")).toBe("p: 10.0.0.0");
   });
@@ -182,7 +182,7 @@ describe("reuse-after", () => {
     expect(allocator.cells("p", 10).cells[0]?.coolsUntilMs).toBe(1_600_000);
     expect([give(allocator, "b"), give(allocator, "c")]).toEqual([
       "p: 10.0.0.1",
-      'pool "p" has no free IPv4 address: 1 of 2 are in use, 0 are reserved for other Services, 1 cool down before they are reused',
+      'pool "p" has no free IPv4 address: 1 of 2 are in use, 0 are reserved for other Services or belong to nodes or routers, 1 cool down before they are reused',
     ]);
     expect(show(allocator.allocateExactly(claimant("c"), [address("10.0.0.0")]))).toBe(
       'address 10.0.0.0 was released less than 600 s ago; pool "p" waits that long before it allocates it again (metallb.io/reuse-after)',

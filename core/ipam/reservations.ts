@@ -3,7 +3,8 @@ import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { isOpenToSharers } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
-import type { Opening } from "./types.ts";
+import { occupiedAddresses } from "./occupied.ts";
+import type { NetworkAddresses, Opening } from "./types.ts";
 
 const nothing: readonly IpAddress[] = [];
 
@@ -38,11 +39,15 @@ class ReservationList {
 /**
  * Addresses reserved for Services by name, the strongest first: those that pools declare, those recorded for Services
  * that requested it, and external ones: in `spec.externalIPs`, or given out by another load balancer.
+ *
+ * The weakest are the addresses that the network occupies (occupied.ts). Their list of Services is empty: any Service may ask for one.
  */
 export class Reservations {
   #declared = new ReservationList();
   readonly #recorded = new ReservationList();
   readonly #external = new ReservationList();
+  #network: NetworkAddresses = { gateways: [], hosts: [] };
+  #occupied: ReadonlyMap<string, IpAddress> = new Map();
   readonly #ledger: Ledger;
 
   constructor(ledger: Ledger) {
@@ -63,6 +68,7 @@ export class Reservations {
     const now = [this.#declared, this.#recorded, this.#external].flatMap((list) => [
       ...list.byAddress.values(),
     ]);
+    this.setNetwork(this.#network);
     const affected = [...this.#external.byService.keys()];
     for (const { address } of [...before, ...now]) {
       this.#put(address);
@@ -82,6 +88,20 @@ export class Reservations {
   /** Replaces the reservation for the Service's `spec.externalIPs`. */
   setExternal(reservation: Reservation): Opening[] {
     return this.#replace(this.#external, reservation);
+  }
+
+  /** Returns the addresses that are no longer occupied. */
+  setNetwork(network: NetworkAddresses): Opening[] {
+    const before = this.#occupied;
+    this.#network = network;
+    this.#occupied = occupiedAddresses(network, this.#ledger);
+    const freed = [...before].flatMap(([text, address]) => (this.#occupied.has(text) ? [] : address));
+    for (const address of [...freed, ...this.#occupied.values()]) this.#put(address);
+    return this.#openings(freed);
+  }
+
+  isOccupied(address: IpAddress): boolean {
+    return this.#occupied.has(formatAddress(address));
   }
 
   /** The Services that have the address in `spec.externalIPs`. */
@@ -111,7 +131,7 @@ export class Reservations {
     if (!record) return undefined;
     const { reservedFor, cooling, holdings } = record;
     const isShared = holdings.length > 0 && isOpenToSharers(record);
-    if (reservedFor && !reservedFor.includes(service) && !isShared) {
+    if (reservedFor?.length && !reservedFor.includes(service) && !isShared) {
       const code = this.isOnlyExternal(address) ? "external.reserved" : "address.reserved";
       return reason(code, { ...params, service: reservedFor.join(", ") });
     }
@@ -125,7 +145,11 @@ export class Reservations {
     const before = list.byService.get(service) ?? nothing;
     list.set(service, addresses);
     for (const address of [...before, ...addresses]) this.#put(address);
-    return before.flatMap((address) => {
+    return this.#openings(before);
+  }
+
+  #openings(addresses: readonly IpAddress[]): Opening[] {
+    return addresses.flatMap((address) => {
       const pool = this.#ledger.blockOf(address)?.pool.name;
       return pool === undefined ? [] : [{ address, pool }];
     });
@@ -146,6 +170,7 @@ export class Reservations {
       this.#recorded.byAddress.get(text) ??
       this.#external.byAddress.get(text);
     const isExcluded = this.#ledger.blockOf(address)?.excludes(address.value);
-    this.#ledger.reserve(address, reserved && !isExcluded ? [...reserved.services] : undefined);
+    const services = reserved?.services ?? (this.#occupied.has(text) ? [] : undefined);
+    this.#ledger.reserve(address, services && !isExcluded ? [...services] : undefined);
   }
 }

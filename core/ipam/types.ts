@@ -40,6 +40,13 @@ export interface FamilyDemand {
   readonly bothRequired: boolean;
 }
 
+/** The addresses that are known to belong to the network's own devices. */
+export interface NetworkAddresses {
+  readonly gateways: readonly IpAddress[];
+  /** The addresses of the nodes' interfaces, and of BGP peers. */
+  readonly hosts: readonly IpAddress[];
+}
+
 /** An address that became available: it is free now, or its holders leave more room for sharing. */
 export interface Opening {
   readonly address: IpAddress;

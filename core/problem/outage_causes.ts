@@ -157,6 +157,10 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "delivery.deaf": noArpReply,
   "conflict.owned": otherHost,
   "conflict.probe": otherHost,
+  "conflict.gateway": {
+    en: "its address was that of the gateway",
+    ko: "게이트웨이의 주소를 받았기 때문입니다",
+  },
   "conflict.on-node": {
     en: "{node} had the address on an interface",
     ko: "{node} 노드의 인터페이스에 그 주소가 있었기 때문입니다",

@@ -115,7 +115,7 @@ export function expectedAnswer(state: ClusterState, address: string): ExpectedAn
   if (!election || node === undefined) return { why: whyNoWinner(election) };
   const { interfaces } = election;
   const facts = clusterOf(state).electorate.node(node)?.facts;
-  const why = whyProbing(state, address) ?? whyOtherClass(state, node);
+  const why = whyGateway(state, node, address) ?? whyProbing(state, address) ?? whyOtherClass(state, node);
   if (why) return { why };
   if (!facts || hasInterface(facts, interfaces)) return { node, interfaces };
   if (interfaces.length === 0) return { why: reason("state.no-interface", { node }) };
@@ -134,6 +134,11 @@ function whyNoWinner(election: Layer2Election | undefined): Reason {
   return (
     (others.length === 0 ? only?.why : undefined) ?? election?.blocked ?? reason("announce.no-candidate")
   );
+}
+
+function whyGateway({ speakers }: ClusterState, node: string, address: string): Reason | undefined {
+  const isGateway = speakers.announcers.stateOf(node)?.gateways?.includes(address);
+  return isGateway ? reason("conflict.gateway", { address, node }) : undefined;
 }
 
 /** An address that another host uses is not announced until that host releases it. */

@@ -182,6 +182,8 @@ export type DataPlaneEvent =
   | { type: "ring-ready"; at: WallMs }
   /** All interfaces that are not excluded by name, after each change. */
   | { type: "interfaces"; interfaces: InterfaceState[] }
+  /** A periodic reading of the routing table has found other default gateways than the last one. */
+  | { type: "default-routes-changed" }
   /** Unusable and excluded interfaces, with those of their addresses for which the kernel answers ARP on a usable one. */
   | { type: "kernel-answers"; interfaces: AnsweredInterface[] }
   /**

@@ -3,6 +3,7 @@
  * gateways and CPU limit, and provides that to the other parts.
  */
 
+import { familyOf } from "#core/traffic/mod.ts";
 import { log } from "./events.ts";
 import { essentialPart, type Handlers } from "./part.ts";
 import type { ProvidedValues } from "./values.ts";
@@ -11,6 +12,7 @@ const provides = [
   "interfaces",
   "kernelAnswers",
   "defaultGateways",
+  "knownGateways",
   "faults",
   "cpuLimitMillicores",
   "isStopped",
@@ -29,6 +31,7 @@ class LocalNode {
     interfaces: undefined,
     kernelAnswers: [],
     defaultGateways: [],
+    knownGateways: [],
     faults: [],
     cpuLimitMillicores: undefined,
     isStopped: false,
@@ -42,7 +45,11 @@ class LocalNode {
       this.#node.kernelAnswers = interfaces;
     },
     gateways: ({ gateways }) => {
+      // Network managers remove the default route when the link goes down, as it does while a router with its own switch restarts.
+      const families = new Set(gateways.map(familyOf));
+      const kept = this.#node.knownGateways.filter((each) => !families.has(familyOf(each)));
       this.#node.defaultGateways = gateways;
+      this.#node.knownGateways = [...gateways, ...kept];
     },
     "self-check": ({ faults }) => {
       this.#node.faults = faults;

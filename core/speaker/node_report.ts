@@ -10,7 +10,7 @@ const addressesMax = 16;
 
 const inputs = {
   needs: [],
-  consults: ["interfaces", "kernelAnswers", "defaultGateways", "announcements", "decision"],
+  consults: ["interfaces", "kernelAnswers", "knownGateways", "announcements", "decision"],
 } as const satisfies Inputs;
 type ReportView = ViewOf<typeof inputs>;
 
@@ -24,11 +24,14 @@ class NodeReport {
       prefixes: (view.interfaces ?? []).flatMap(({ name, prefixes = [] }) =>
         prefixes.map((prefix) => ({ interface: name, prefix })),
       ),
-      gateways: view.defaultGateways,
+      gateways: view.knownGateways,
     };
   }
 
-  /** An excluded interface is listed only while the kernel answers for a Service's address on it. */
+  /**
+   * An excluded interface is listed only while the kernel answers for a Service's address on it. The loopback is also listed with
+   * other such addresses, because kube-vip and similar programs put theirs there.
+   */
   #interfacesView(view: ReportView): SpeakerInterface[] {
     const { interfaces = [] } = view;
     const isOfLayer2 = (address: string): boolean => view.announcements.isOfLayer2(address);
@@ -43,9 +46,16 @@ class NodeReport {
       });
     for (const each of view.kernelAnswers) {
       const answered = each.addresses.values().filter(isOfLayer2).take(addressesMax).toArray();
-      const known = byName.get(each.name) ?? { ...each, isUsable: false, addresses: answered };
+      const addresses =
+        each.name === "lo" ? each.addresses.filter(isReachable).slice(0, addressesMax) : answered;
+      const known = byName.get(each.name) ?? { ...each, isUsable: false, addresses };
       if (answered.length > 0) byName.set(each.name, { ...known, answered });
+      else if (addresses.length > 0) byName.set(each.name, known);
     }
     return [...byName.values()];
   }
+}
+
+function isReachable(address: string): boolean {
+  return !address.startsWith("127.");
 }

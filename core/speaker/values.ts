@@ -54,6 +54,8 @@ export interface ProvidedValues {
   /** The unusable interfaces with addresses for which the kernel answers ARP all the same. */
   readonly kernelAnswers: readonly AnsweredInterface[];
   readonly defaultGateways: string[];
+  /** The default gateways, and the last ones of an IP family that has no default route now. */
+  readonly knownGateways: string[];
   /** The interfaces on which the speaker's self-test finds that ARP or NDP is not answered. */
   readonly faults: readonly SelfCheckFault[];
   /** The subnets in which a busy card loses packets. */

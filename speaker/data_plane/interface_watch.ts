@@ -8,7 +8,7 @@ import {
 } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, InterfaceState } from "#core/speaker/mod.ts";
 import { checkSlackMs, type SteadyMs } from "#core/time/mod.ts";
-import { ipv4Setting, LinkMonitor, linkRoutes, monotonicMs } from "#io/mod.ts";
+import { firstDefaultGateways, ipv4Setting, LinkMonitor, linkRoutes, monotonicMs } from "#io/mod.ts";
 import type { Source, Timed } from "./loop.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
@@ -33,6 +33,7 @@ export class InterfaceWatch implements Source, Timed {
   #hasLostEvents = false;
   #reported = "";
   #reportedAnswers = "[]";
+  #gateways: string | undefined;
   /** The routes of each interface. No event reports them, so they are read at each rescan. */
   #routes: ReturnType<typeof linkRoutes> = new Map();
 
@@ -108,6 +109,15 @@ export class InterfaceWatch implements Source, Timed {
     this.#reportChange();
     this.keepUp();
     this.#reportKernelAnswers();
+    this.keepUp();
+    this.#reportGateways();
+  }
+
+  /** A default route can change without its interface, and a DHCP client adds it after the address. */
+  #reportGateways(): void {
+    const before = this.#gateways;
+    this.#gateways = firstDefaultGateways().join();
+    if (before !== undefined && before !== this.#gateways) this.report({ type: "default-routes-changed" });
   }
 
   /**

@@ -129,6 +129,46 @@ describe.skipIf(lacking !== undefined)(`own addresses${lacking ? ` (needs ${lack
     expect(JSON.stringify(states)).not.toContain(unused);
   }
 
+  test("the gateway's address and a node's are not allocated, and no node takes the first from a silent router", async () => {
+    const [gateway, ofKubeVip, free] = ["192.168.1.1", "192.168.1.2", "192.168.1.3"];
+    const create = (name: string, annotations: object) => {
+      const spec = { type: "LoadBalancer", selector: { app: "metallb-demo" }, ports: [{ port: 80 }] };
+      const metadata = { name, annotations: { "metallb.io/address-pool": "low", ...annotations } };
+      return cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Service", metadata, spec }));
+    };
+    await lan.run("node2", "ip", "addr", "add", `${ofKubeVip}/32`, "dev", "eth0");
+    try {
+      const objects = [firstPool, l2Advertisement].join("---").replace(/first-pool|example/g, "low");
+      await cluster.apply(objects.replace("192.168.1.240-192.168.1.250", `${gateway}-${free}`));
+      await eventually("the controller knows both addresses", async () => {
+        const { cells = [] } = await (await cluster.get("controller", "/api/v1/pools/low")).json();
+        return cells.map(({ state }) => state).join() === "reserved,reserved,free";
+      });
+      await create("automatic", {});
+      await announcerOf(free);
+
+      await lan.run("router", "sysctl", "-w", "net.ipv4.conf.eth0.arp_ignore=8");
+      await create("asking", { "metallb.io/loadBalancerIPs": gateway });
+      await eventually("the elected node refuses the address", async () => {
+        const records = (await Promise.all(nodes.map(stateOf))).flatMap(({ addresses = [] }) => addresses);
+        return records.some(({ why }) => why.code === "conflict.gateway");
+      });
+      expect(await answerers(gateway)).toEqual([]);
+    } finally {
+      await lan.run("router", "sysctl", "-w", "net.ipv4.conf.eth0.arp_ignore=0");
+      await lan.run("node2", "ip", "addr", "del", `${ofKubeVip}/32`, "dev", "eth0");
+      await cluster.kubectl("delete", "--ignore-not-found", "service", "automatic", "asking");
+      await cluster.kubectl(
+        "delete",
+        "--ignore-not-found",
+        "-n",
+        "metallb-system",
+        "l2advertisement,ipaddresspool",
+        "low",
+      );
+    }
+  });
+
   test("a speaker leaves a spare card, another host's address and another program's address alone", async () => {
     await addSpareCard();
     await contestAddress();

@@ -40,8 +40,14 @@ const cases = [
   { remedy: "use-as", objects: [routed, bgp, peer({ peerASN: 64999 })] },
   { remedy: "graceful-restart", objects: [routed, bgp, peer()] },
   { remedy: "exclude", objects: [pool("192.168.1.254-192.168.1.255"), l2()] },
-  // The Service has the router's address already, and keeps it.
-  { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()], stays: "conflict.probe" },
+  { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()] },
+  // The Service has asked for the router's address, and keeps it.
+  {
+    remedy: "exclude",
+    objects: [pool("192.168.1.1-192.168.1.5"), l2()],
+    annotations: { "metallb.io/loadBalancerIPs": "192.168.1.1" },
+    stays: "conflict.gateway",
+  },
   { remedy: "every-interface", objects: [lan, l2({ interfaces: ["ens192"] })] },
   { remedy: "rename", objects: [lan, l2()], annotations: { "metallb.io/adress-pool": "own" } },
   { remedy: "any-pool", objects: [] },

@@ -77,7 +77,7 @@ describe("lint() of pools", () => {
   test("counts similar findings and names the first", () => {
     const nodes = [node("a", ["192.0.2.7"]), node("b", ["192.0.2.8"])];
     expect(sentences(resources, { nodes })).toEqual([
-      "192.0.2.0/24 contains InternalIPs of nodes (2, such as 192.0.2.7 of node a). A Service that gets it takes the node's traffic. Leave such addresses out of the pool, or list them in metallb.io/exclude-addresses",
+      "192.0.2.0/24 contains InternalIPs of nodes (2, such as 192.0.2.7 of node a). A Service that requests such an address, or gets it from a range that has no others, takes the node's traffic on its ports. Leave such addresses out of the pool, or list them in metallb.io/exclude-addresses",
     ]);
   });
 

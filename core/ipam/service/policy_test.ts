@@ -53,7 +53,7 @@ describe("metallb.io/reservations", () => {
     allocations.remove("default/s9");
     expect(state(allocations)).toEqual({
       s1: "10.0.0.2 (p)",
-      s2: 'pool "p" has no free IPv4 address: 1 of 2 are in use, 1 are reserved for other Services, 0 cool down before they are reused',
+      s2: 'pool "p" has no free IPv4 address: 1 of 2 are in use, 1 are reserved for other Services or belong to nodes or routers, 0 cool down before they are reused',
     });
     apply(allocations, view("s9", { uid: "another" }));
     expect(state(allocations)).toMatchObject({ s9: "10.0.0.1 (p)" });

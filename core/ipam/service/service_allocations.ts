@@ -50,7 +50,7 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Allocator } from "../allocator.ts";
 import { addTo } from "../cool_down.ts";
-import type { Opening } from "../types.ts";
+import type { NetworkAddresses, Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
 import { begin, type Converged, claimantOf, converge, differs, finish, sameDecision } from "./converge.ts";
 import { type ConvergeContext, Draft, type Phase } from "./draft.ts";
@@ -134,6 +134,12 @@ export class ServiceAllocations {
     );
     const isAllocating = this.#phase === "allocating";
     return this.#applyPools(isAllocating ? this.#recorded.read(pools, (key) => this.view(key)) : []);
+  }
+
+  /** Sets the addresses that automatic allocation skips. A Service keeps one that it has. */
+  setNetwork(network: NetworkAddresses): Decision[] {
+    const opened = this.allocator.reservations.setNetwork(network);
+    return this.#phase === "allocating" ? this.#reconsider([], opened) : this.#follow([]);
   }
 
   /** Sets the current time, epoch milliseconds: ends cool-downs, grace periods, and the wait for missing pools. */

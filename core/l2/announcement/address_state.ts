@@ -142,6 +142,8 @@ export interface NodeSituation {
   readonly interfaces: readonly NodeInterface[] | undefined;
   /** MACs of all speakers: two may answer for a moment while an address moves, which is no conflict. */
   readonly speakerMacs: ReadonlySet<string>;
+  /** The node never answers for these addresses. A probe cannot protect them, because a router that restarts is silent. */
+  readonly gateways: readonly string[];
   /** Nothing is sent, so a decision counts as an announcement. */
   readonly isRecordOnly: boolean;
 }
@@ -436,14 +438,16 @@ function withDerivedState(
   const carrying = usable?.filter(
     ({ name }) => record.allowed.length === 0 || matchesInterface(record.allowed, name),
   );
-  const sentOn = carrying
-    ? record.sentOn.filter((on) => carrying.some(({ name, mac }) => name === on.name && mac === on.mac))
-    : record.sentOn;
+  const isGateway = situation.gateways.includes(record.address);
+  const isCarried = (on: SentOn): boolean =>
+    carrying?.some(({ name, mac }) => name === on.name && mac === on.mac) ?? true;
+  const sentOn = isGateway ? none : record.sentOn.filter(isCarried);
   const { state, why } = deriveState(record, { usable, carrying, sentOn }, situation);
   const isAnnounced = state === "announced";
   const arrival = isAnnounced && record.takenFor === undefined ? record.arrival : undefined;
   const next: Layer2Address = {
     ...record,
+    needsProbe: record.needsProbe || isGateway,
     sentOn: sentOn.length === record.sentOn.length ? record.sentOn : sentOn,
     state,
     why: state === record.state && isEqual(record.why, why) ? record.why : why,
@@ -478,11 +482,13 @@ interface Reach {
 }
 
 function deriveState(
-  { allowed, conflicts, needsProbe, family, standIn, why: last }: Layer2Address,
+  { address, allowed, conflicts, needsProbe, family, standIn, why: last }: Layer2Address,
   { usable, carrying, sentOn }: Reach,
-  { node, isRecordOnly }: NodeSituation,
+  { node, isRecordOnly, gateways }: NodeSituation,
 ): Pick<Layer2Address, "state" | "why"> {
   if (isRecordOnly) return { state: "announced", why: reason("state.recorded", { node }) };
+  if (gateways.includes(address))
+    return { state: "blocked", why: reason("conflict.gateway", { address, node }) };
   if (usable?.length === 0) return { state: "blocked", why: reason("state.no-interface", { node }) };
   if (usable && carrying?.length === 0) {
     const why = { node, wanted: allowed.join(", "), present: names(usable) };
@@ -491,7 +497,7 @@ function deriveState(
   if (sentOn.length === 0) {
     const other = conflicts.find(({ phase }) => phase === "probe");
     if (other) {
-      const { address, mac, ownMac, interface: on } = other;
+      const { mac, ownMac, interface: on } = other;
       const why = reason("conflict.probe", { address, mac, ownMac, interface: on, node });
       return { state: "blocked", why };
     }

@@ -19,6 +19,7 @@ const eth1: NodeInterface = { name: "eth1", mac: "02:00:00:00:01:01", families: 
 const situation: NodeSituation = {
   ...{ node: "node1", now: momentOf(1_000), interfaces: [eth0], isRecordOnly: false },
   speakerMacs: new Set(),
+  gateways: [],
 };
 
 const elected = {

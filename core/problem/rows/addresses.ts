@@ -1,5 +1,5 @@
 import type { ProblemRow } from "../row.ts";
-import { freeAddress, reportedFault, reportedFinding } from "./common.ts";
+import { anotherAddress, freeAddress, reportedFault, reportedFinding } from "./common.ts";
 
 const conflict = { ...reportedFault, kind: "address-conflict", severity: "critical" } as const;
 
@@ -36,6 +36,16 @@ export const addressRows = {
     },
     remedy: freeAddress,
   },
+  "conflict.gateway": {
+    ...conflict,
+    effect: "unannounced",
+    explains: ["conflict.gateway"],
+    text: {
+      en: "{address} is the gateway of node {node}. A node never announces its gateway's address",
+      ko: "{address} 주소는 {node} 노드의 게이트웨이입니다. 노드는 자기 게이트웨이의 주소를 광고하지 않습니다",
+    },
+    remedy: anotherAddress,
+  },
   "conflict.proxy-arp": {
     ...reportedFinding,
     kind: "address-conflict",
@@ -59,8 +69,8 @@ export const addressRows = {
       ko: "{node} 노드의 {interface} 인터페이스에 {address} 주소가 있어 커널이 응답하고, 다른 노드는 광고하지 않습니다",
     },
     remedy: {
-      en: "Stop the program that added the address, such as kube-vip or keepalived, and remove the address from the interface",
-      ko: "주소를 설정한 프로그램(kube-vip, keepalived 등)을 중지하고 인터페이스에서 주소를 제거하세요",
+      en: `${anotherAddress.en}. The node may need this one, for example as the address of the API server. Remove it from the interface only if an earlier load balancer has added it for this Service`,
+      ko: `${anotherAddress.ko}. 이 주소는 API 서버의 주소처럼 노드에 필요한 것일 수 있습니다. 이전 로드 밸런서가 이 서비스용으로 추가한 주소일 때만 인터페이스에서 제거하세요`,
     },
   },
   "conflict.strict-arp": {
@@ -85,8 +95,8 @@ export const addressRows = {
       ko: "{address} 등 서비스의 주소가 다음 노드의 {interface} 인터페이스에 있어 커널이 ARP에 응답합니다: {nodes}",
     },
     remedy: {
-      en: "Remove the addresses, or set the sysctls net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2",
-      ko: "주소를 제거하거나 sysctl net.ipv4.conf.all.arp_ignore=1과 net.ipv4.conf.all.arp_announce=2를 설정하세요",
+      en: "If the addresses are there for these Services, set the sysctls net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2. If one has another purpose, such as the address of the API server, give its Service another address with metallb.io/loadBalancerIPs",
+      ko: "이 서비스들을 위해 둔 주소라면 sysctl net.ipv4.conf.all.arp_ignore=1과 net.ipv4.conf.all.arp_announce=2를 설정하세요. API 서버의 주소처럼 다른 용도의 주소라면 metallb.io/loadBalancerIPs로 그 서비스에 다른 주소를 지정하세요",
     },
   },
 } as const satisfies Record<string, ProblemRow>;

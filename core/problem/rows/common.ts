@@ -49,9 +49,13 @@ export const separateWriters = {
   en: "Turn the other load balancer off, or separate the two by spec.loadBalancerClass. On K3s, start every server with --disable=servicelb",
   ko: "다른 로드 밸런서를 끄거나 spec.loadBalancerClass로 둘을 구분하세요. K3s에서는 모든 서버를 --disable=servicelb로 시작하세요",
 };
+export const anotherAddress = {
+  en: "Give the Service another address with metallb.io/loadBalancerIPs",
+  ko: "metallb.io/loadBalancerIPs로 서비스에 다른 주소를 지정하세요",
+};
 export const freeAddress = {
-  en: "Remove the address from that host, or give the Service another address with metallb.io/loadBalancerIPs",
-  ko: "그 호스트에서 주소를 제거하거나 metallb.io/loadBalancerIPs로 서비스에 다른 주소를 지정하세요",
+  en: `${anotherAddress.en}. Remove the address from that host only if it is meant for this Service, and never from a router or an API server`,
+  ko: `${anotherAddress.ko}. 이 서비스가 써야 할 주소일 때만 그 호스트에서 제거하고, 라우터나 API 서버에서는 제거하지 마세요`,
 };
 export const giveNetAdmin = {
   en: "Give the speakers NET_ADMIN and --net-admin (Helm: speaker.netAdmin=true)",

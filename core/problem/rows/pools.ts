@@ -144,16 +144,16 @@ export const poolRows = {
   "lint.gateway": {
     ...takenAddress,
     text: {
-      en: "{range} contains the gateway {address}. A Service that gets it takes the whole network's traffic",
-      ko: "{range} 범위에 게이트웨이 주소 {address}도 있습니다. 서비스에 할당되면 네트워크 전체의 트래픽을 가로챕니다",
+      en: "{range} contains the gateway {address}. A Service that requests it, or gets it before a speaker has reported the gateway, cannot be reached",
+      ko: "{range} 범위에 게이트웨이 주소 {address}도 있습니다. 이 주소를 요청하거나 스피커가 게이트웨이를 보고하기 전에 받은 서비스에는 접속할 수 없습니다",
     },
   },
   "lint.node-address": {
     ...objectFinding,
     action: "remedy.exclude",
     text: {
-      en: "{range} contains InternalIPs of nodes ({count}, such as {address} of node {node}). A Service that gets it takes the node's traffic",
-      ko: "{range} 범위에 노드 {count}개의 InternalIP가 있습니다(예: {node} 노드의 {address}). 서비스에 할당되면 노드의 트래픽을 가로챕니다",
+      en: "{range} contains InternalIPs of nodes ({count}, such as {address} of node {node}). A Service that requests such an address, or gets it from a range that has no others, takes the node's traffic on its ports",
+      ko: "{range} 범위에 노드 {count}개의 InternalIP가 있습니다(예: {node} 노드의 {address}). 이런 주소를 요청하거나 다른 주소가 없는 범위에서 받은 서비스는 자기 포트로 오는 노드의 트래픽을 가로챕니다",
     },
     remedy: exclude,
   },

@@ -30,7 +30,7 @@ export const addressesTexts = {
   "pool.sharing-port":
     'pool "{pool}" has no free address. Service {holder} has {address} with the same sharing key, but uses port {port} too. To share, give them different ports',
   "pool.exhausted-kept-back":
-    'pool "{pool}" has no free {family} address: {used} of {total} are in use, {reserved} are reserved for other Services, {cooling} cool down before they are reused',
+    'pool "{pool}" has no free {family} address: {used} of {total} are in use, {reserved} are reserved for other Services or belong to nodes or routers, {cooling} cool down before they are reused',
   "pool.quota":
     'namespace "{namespace}" has used up its quota in pool "{pool}": it holds {held} of at most {limit} (metallb.io/quota-per-namespace)',
   "pool.held":

@@ -3,7 +3,7 @@ export const statesTexts = {
   "state.starting": "node {node} should announce it, but has not sent the first gratuitous frame yet",
   "state.probing": "node {node} asks the network whether another host uses the address",
   "state.node-answers":
-    "node {node} does not announce {address}, because another node, MAC {mac}, keeps answering for it. With kube-proxy in IPVS mode run metallb strictarp enable --restart. Otherwise remove the address from that node's interfaces",
+    "node {node} does not announce {address}, because another node, MAC {mac}, keeps answering for it. With kube-proxy in IPVS mode run metallb strictarp enable --restart. Otherwise that node has the address on an interface, and the Service needs another one",
   "state.overdue":
     "node {node} has tried to announce the address for more than 15 s without success. Check its speaker's log",
   "state.announced": "node {node} answers on {interfaces}",

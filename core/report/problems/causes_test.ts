@@ -291,9 +291,16 @@ describe("every surface says the same about", () => {
     expect(surfaces(cluster)).toEqual(down("bgp.session-down"));
   });
 
+  test("the gateway's address, which the Service got before a speaker had reported it", () => {
+    const cluster = running([lan, l2]);
+    for (const node of nodes) cluster.speaker(node, { facts: onLan, gateways: ["192.0.2.1"] });
+    const problems = ["critical conflict.gateway 1", "warning lint.gateway 0"];
+    expect(surfaces(cluster.pass(10_000))).toEqual({ ...down("conflict.gateway"), problems });
+  });
+
   test("an address on a node's interface", () => {
     const interfaces = [{ name: "eth0", mac: "", isUsable: true, addresses: ["192.0.2.1"] }];
-    const cluster = running([lan, l2], (node) => (node === "node3" ? { interfaces } : {}));
+    const cluster = running([lan, l2]).speaker("node3", { facts: onLan, interfaces });
     expect(surfaces(cluster)).toEqual(down("conflict.on-node"));
     expect(reasonText(overview(cluster.state).problems[0].why)).toStartWith(
       "node3 has 192.0.2.1 on its interface eth0",
@@ -305,7 +312,9 @@ describe("every surface says the same about", () => {
     ["lo", "conflict.arp-ignore", "arp_ignore=1"],
   ])("an address on %s of all nodes, whose kernels answer for it", (name, code, remedy) => {
     const unusable = { name, mac: "", isUsable: false, addresses: ["192.0.2.1"] };
-    const cluster = running([lan, l2], () => ({ interfaces: [{ ...unusable, answered: ["192.0.2.1"] }] }));
+    const cluster = running([lan, l2]);
+    for (const node of nodes)
+      cluster.speaker(node, { facts: onLan, interfaces: [{ ...unusable, answered: ["192.0.2.1"] }] });
     expect(surfaces(cluster)).toEqual(down(code));
     expect(reasonText(overview(cluster.state).problems[0].why)).toContain(remedy);
     const ignoring = running([lan, l2], () => ({ interfaces: [unusable] }));

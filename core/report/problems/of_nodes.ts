@@ -21,7 +21,7 @@ import { addressesOnNodes } from "../addresses_on_nodes.ts";
 import { blockedPaths, whyRulesFail } from "../connections.ts";
 import { lossOf, whyLost } from "../dead_pods.ts";
 import { failingNodes, lossyServices, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
-import { announcedService, whyConflict } from "../expected.ts";
+import { announcedService, expectedAnswer, whyConflict } from "../expected.ts";
 import { clusterOf, parseFacts } from "../nodes.ts";
 import { nodesAllowedOff, offNodes } from "../off_nodes.ts";
 import { sharedMacs } from "../shared_macs.ts";
@@ -43,6 +43,7 @@ export const nodeDetectors: readonly Detector[] = [
   notDelivering,
   lossy,
   conflicts,
+  gatewaysOfServices,
   proxyRouters,
   clonedNodes,
   failingRules,
@@ -302,6 +303,15 @@ function conflicts(state: ClusterState): Detected[] {
       return isProblemCode(code) ? problemOf(code, subject, params) : [];
     }),
   ];
+}
+
+/** The addresses of Services that are the gateway of the node that should announce them. */
+function gatewaysOfServices(state: ClusterState): Detected[] {
+  const gateways = new Set(state.speakers.announcers.states().flatMap(({ gateways = [] }) => gateways));
+  return [...gateways].flatMap((name) => {
+    const { why } = state.groups.isHeld(name) ? expectedAnswer(state, name) : {};
+    return why?.code === "conflict.gateway" ? problemOf(why.code, { kind: "Address", name }, why.params) : [];
+  });
 }
 
 /** One problem for each pool, because a proxy answers for all of its addresses. */

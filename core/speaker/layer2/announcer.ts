@@ -35,7 +35,7 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
 const inputs = {
   needs: ["decision", "members", "delayedAddresses", "speakerReturns"],
-  consults: ["announcements", "reported", "interfaces", "faults", "phase", "nodeFacts"],
+  consults: ["announcements", "reported", "interfaces", "knownGateways", "faults", "phase", "nodeFacts"],
 } as const satisfies Inputs;
 type Layer2View = ViewOf<typeof inputs>;
 
@@ -44,7 +44,8 @@ export const layer2Part = essentialPart({
   inputs,
   provides: ["layer2"],
   from: "starting",
-  create: ({ settings, announcements }) => new Layer2Announcer(settings, announcements.addresses),
+  create: ({ settings, announcements, knownGateways }) =>
+    new Layer2Announcer(settings, announcements.addresses, knownGateways),
 });
 
 class Layer2Announcer {
@@ -70,10 +71,11 @@ class Layer2Announcer {
   constructor(
     { nodeName, recordOnly }: SpeakerSettings,
     private readonly addresses: KnownAddresses,
+    gateways: readonly string[],
   ) {
     this.#node = nodeName;
     this.#assignedEvents = new AssignedEvents(nodeName);
-    this.records = new Layer2Records(nodeName, { isRecordOnly: recordOnly, addresses });
+    this.records = new Layer2Records(nodeName, { isRecordOnly: recordOnly, addresses, gateways });
   }
 
   readonly handles: Handlers<Layer2View> = {
@@ -85,6 +87,7 @@ class Layer2Announcer {
     // Counters alone do not wake readers; they are delivered with the next change.
     counters: ({ addresses }) => this.records.count(addresses),
     interfaces: (_, view) => this.#report(this.records.setInterfaces(usableInterfaces(view), view.now), view),
+    gateways: (_, view) => this.#report(this.records.setGateways(view.knownGateways, view.now), view),
     "self-check": (_, view) =>
       view.interfaces && this.#report(this.records.setInterfaces(usableInterfaces(view), view.now), view),
     facts: ({ node }, view) => {
@@ -138,7 +141,7 @@ class Layer2Announcer {
     if (areMembersNew) yield* this.#forgetDeletedNodes(view);
     if (areMembersNew || hasNewLosses || changes.length > 0) yield* this.#decided(changes, view);
     if (view.takeChanged("delayedAddresses") || this.#areOrdersChanged) yield this.#order(view);
-    yield* this.#backUp(changes);
+    yield* this.#backUp(changes, view);
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
     if (view.takeChanged("speakerReturns") && view.speakerReturns > 0) yield* this.#announceAgain();
   }
@@ -292,11 +295,12 @@ class Layer2Announcer {
   }
 
   /** Tells the data plane for which addresses this node is the backup. */
-  *#backUp(changes: readonly Layer2Change[]): Yields {
+  *#backUp(changes: readonly Layer2Change[], { knownGateways }: Layer2View): Yields {
     const addresses: BackupAddress[] = [];
     const unwanted: string[] = [];
     for (const { address, before, after } of changes) {
-      if (after?.rank === "second" && after.winner !== undefined && !after.standIn)
+      const mayTake = !after?.standIn && !knownGateways.includes(address);
+      if (after?.rank === "second" && after.winner !== undefined && mayTake)
         addresses.push({
           address,
           interfaces: after.interfaces,

@@ -39,6 +39,7 @@ export interface Layer2Update {
   readonly after: Layer2Address | undefined;
 }
 
+const noGateways: readonly string[] = [];
 const noOutcome: Layer2Outcome = { areOrdersChanged: false, changes: [], updates: [] };
 
 /** The state of this node's addresses at layer 2. Its methods take events, and return what has changed. */
@@ -68,8 +69,11 @@ export class Layer2Records {
   #nextDeadline: SteadyMs = Infinity;
   #situation: Omit<Parameters<typeof transition>[2], "now">;
 
-  constructor(node: string, { isRecordOnly = false, addresses = new KnownAddresses() } = {}) {
-    this.#situation = { node, isRecordOnly, interfaces: undefined, speakerMacs: new Set() };
+  constructor(
+    node: string,
+    { isRecordOnly = false, addresses = new KnownAddresses(), gateways = noGateways } = {},
+  ) {
+    this.#situation = { node, isRecordOnly, interfaces: undefined, speakerMacs: new Set(), gateways };
     this.#addresses = addresses;
   }
 
@@ -136,6 +140,14 @@ export class Layer2Records {
   setSpeakerMacs(macs: ReadonlySet<string>, now: Moment): Layer2Outcome {
     this.#situation = { ...this.#situation, speakerMacs: macs };
     return this.#recheck(({ conflicts }) => conflicts.length > 0, now);
+  }
+
+  /** Sets the node's gateways, whose addresses it never answers for. */
+  setGateways(gateways: readonly string[], now: Moment): Layer2Outcome {
+    const changed = new Set(gateways).symmetricDifference(new Set(this.#situation.gateways));
+    this.#situation = { ...this.#situation, gateways };
+    const outcome = this.#recheck(({ address }) => changed.has(address), now);
+    return { ...outcome, areOrdersChanged: outcome.updates.length > 0 };
   }
 
   /** Stores counters that changed. */
@@ -221,12 +233,13 @@ export class Layer2Records {
 function orderOf({
   address,
   state,
+  why,
   needsProbe,
   to,
   allowed: interfaces,
   standIn,
 }: Layer2Address): OwnedAddress | undefined {
-  if (state === "withdrawn") return undefined;
+  if (state === "withdrawn" || why.code === "conflict.gateway") return undefined;
   const order: OwnedAddress = { address, interfaces };
   if (needsProbe) order.needsProbe = needsProbe;
   if (standIn) order.macs = standIn.macs;

@@ -186,3 +186,16 @@ describe("the outcome of an event", () => {
     expect([[...records.values()].length, records.nextDeadline()]).toEqual([2, 15_002]);
   });
 });
+
+test("an address that turns out to be the gateway's is given up, and is probed for once it no longer is", () => {
+  const records = announcing();
+  expect(records.setGateways([at(1)], momentOf(2)).areOrdersChanged).toBeTrue();
+  expect(records.get(at(1))).toMatchObject({
+    state: "blocked",
+    why: { code: "conflict.gateway" },
+    sentOn: [],
+  });
+  expect(records.orders().map(({ address }) => address)).toEqual([at(2), at(3)]);
+  expect(records.setGateways([at(9)], momentOf(3)).areOrdersChanged).toBeTrue();
+  expect(records.orders()).toContainEqual({ address: at(1), interfaces: [], needsProbe: true });
+});

@@ -31,7 +31,7 @@ export const addressesKo = {
   "pool.sharing-port":
     '"{pool}" 풀에 남은 주소가 없습니다. {holder} 서비스가 같은 공유 키로 {address} 주소를 쓰지만 {port} 포트가 겹칩니다. 공유하려면 서로 다른 포트를 쓰세요',
   "pool.exhausted-kept-back":
-    '"{pool}" 풀에 남은 {family} 주소가 없습니다. {total}개 중 {used}개는 사용 중, {reserved}개는 다른 서비스에 예약됨, {cooling}개는 재사용 대기 중입니다',
+    '"{pool}" 풀에 남은 {family} 주소가 없습니다. {total}개 중 {used}개는 사용 중, {reserved}개는 다른 서비스에 예약되었거나 노드 또는 라우터의 주소, {cooling}개는 재사용 대기 중입니다',
   "pool.quota":
     '"{namespace}" 네임스페이스가 "{pool}" 풀의 쿼터를 모두 썼습니다. 사용 중 {held}개, 쿼터 {limit}개(metallb.io/quota-per-namespace)',
   "address.excluded": '"{pool}" 풀은 {address} 주소를 제외합니다(metallb.io/exclude-addresses)',

@@ -4,7 +4,7 @@ export const statesKo = {
   "state.starting": "{node} 노드가 광고를 맡았고, 아직 첫 gratuitous 프레임을 보내지 않았습니다",
   "state.probing": "{node} 노드가 다른 호스트가 이 주소를 쓰는지 네트워크에 확인하고 있습니다",
   "state.node-answers":
-    "다른 노드(MAC {mac})가 {address}에 계속 응답하므로 노드 {node}에서 이 주소를 광고하지 않습니다. kube-proxy가 IPVS 모드이면 metallb strictarp enable --restart를 실행하세요. 아니면 그 노드의 인터페이스에서 주소를 제거하세요",
+    "다른 노드(MAC {mac})가 {address}에 계속 응답하므로 노드 {node}에서 이 주소를 광고하지 않습니다. kube-proxy가 IPVS 모드이면 metallb strictarp enable --restart를 실행하세요. 아니면 그 노드의 인터페이스에 이 주소가 있는 것이므로 서비스에 다른 주소가 필요합니다",
   "state.overdue":
     "노드 {node}에서 15초 넘게 주소를 광고하려 했지만 성공하지 못했습니다. 그 스피커의 로그를 확인하세요",
   "state.announced": "{node} 노드가 {interfaces} 인터페이스에서 응답합니다",

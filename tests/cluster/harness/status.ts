@@ -38,7 +38,7 @@ Needs attention
       1 Service is down: default/late
       another host, MAC ${macOf("router")}, already uses ${taken}
       It was found on interface eth0 of node1 (MAC ${macOf("node1")}). The address is announced once that host stops using it.
-      Remedy: Remove the address from that host, or give the Service another address with metallb.io/loadBalancerIPs
+      Remedy: Give the Service another address with metallb.io/loadBalancerIPs. Remove the address from that host only if it is meant for this Service, and never from a router or an API server
       docs/problems.md#conflict.probe
 
 Services of type LoadBalancer: 2, reachable 1, down 1, waiting 0

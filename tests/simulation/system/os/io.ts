@@ -44,6 +44,7 @@ export const preferShortSlices = (): void => {};
 export const threadUserMs = (): number => 0;
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [currentProcess().host.gateway];
+export const firstDefaultGateways: typeof real.firstDefaultGateways = defaultGateways;
 export const defaultRoutes: typeof real.defaultRoutes = () => [
   { gateway: currentProcess().host.gateway, device: "eth0" },
 ];
