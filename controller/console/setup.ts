@@ -2,6 +2,7 @@ import { peersOfPool } from "#core/config/mod.ts";
 import {
   freePoolName,
   freeRange,
+  freeRun,
   type NodeSubnet,
   nodeSubnet,
   planSetup,
@@ -72,10 +73,24 @@ export class Setup implements SetupPort {
 
   async #askNetwork({ nodes, candidates }: NodeSubnet): Promise<Scan> {
     for (const node of nodes.slice(0, scannersMax)) {
-      const used = await this.#probes.scan(node, candidates);
+      const used = await this.#usedAmong(candidates, node);
       if (used) return { used, checkedBy: node };
     }
     return { used: [] };
+  }
+
+  /** A node sends only a few ARP requests a second, so it is asked only for the addresses that would be suggested. */
+  async #usedAmong(candidates: readonly string[], node: string): Promise<string[] | undefined> {
+    const asked = new Set<string>();
+    const used: string[] = [];
+    for (;;) {
+      const unknown = freeRun(candidates, used).filter((address) => !asked.has(address));
+      if (unknown.length === 0) return used;
+      const found = await this.#probes.scan(node, unknown);
+      if (!found) return undefined;
+      for (const address of unknown) asked.add(address);
+      used.push(...found);
+    }
   }
 
   plan(request: SetupRequest): SetupPlan {

@@ -90,6 +90,7 @@ export {
 } from "./speaker_reports.ts";
 export { isSpeakerToken, speakerAudience, unverifiedClaims } from "./speaker_token.ts";
 export { ClusterState, graceMs, noConfig, type ServiceRecord, type ServiceStatus } from "./state.ts";
+export { canBeSteered } from "./steered_services.ts";
 export { hasStoppedPolling, pollingFeature } from "./stopped_polling.ts";
 export { trafficStepMs } from "./traffic_history.ts";
 export {
@@ -104,4 +105,3 @@ export {
   withdrawnMs,
 } from "./types.ts";
 export type { Workload, WorkloadDeployment } from "./workload.ts";
-export { canBeSteered } from "./steered_services.ts";

@@ -42,10 +42,19 @@ export class GatewaySchedule<Address> {
   readonly #first = new Set<Address>();
   readonly #repeatAt = new Map<Address, SteadyMs>();
   #pausedUntil: SteadyMs = -Infinity;
+  #heldUntil: SteadyMs = -Infinity;
 
   start(address: Address): void {
+    this.#heldUntil = -Infinity;
     this.#repeatAt.delete(address);
     this.#first.add(address);
+  }
+
+  /** A request that was due could not be sent. Nothing is due before `until`, unless another address starts. */
+  postpone(address: Address, until: SteadyMs): void {
+    if (this.#repeatAt.delete(address)) this.#first.add(address);
+    else this.#repeatAt.set(address, until);
+    this.#heldUntil = until;
   }
 
   stop(address: Address): void {
@@ -54,9 +63,9 @@ export class GatewaySchedule<Address> {
   }
 
   nextDeadline(): SteadyMs {
-    if (this.#first.size > 0) return this.#pausedUntil;
-    if (this.#repeatAt.size > 0)
-      for (const at of this.#repeatAt.values()) return Math.max(at, this.#pausedUntil);
+    const earliest = Math.max(this.#pausedUntil, this.#heldUntil);
+    if (this.#first.size > 0) return earliest;
+    if (this.#repeatAt.size > 0) for (const at of this.#repeatAt.values()) return Math.max(at, earliest);
     return Infinity;
   }
 

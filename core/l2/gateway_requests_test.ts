@@ -27,3 +27,12 @@ test("a gateway in another subnet is asked only if no interface has the address'
   expect(linksToAskOn(parseAddress("10.0.1.9"), links)).toEqual([links[1]]);
   expect(linksToAskOn(parseAddress("10.0.2.9"), links)).toEqual(links);
 });
+
+test("a postponed request is still followed by its repetition", () => {
+  const schedule = new GatewaySchedule<string>();
+  schedule.start("a");
+  expect(schedule.takeDue(0)).toEqual(["a"]);
+  schedule.postpone("a", 700);
+  expect([schedule.nextDeadline(), schedule.takeDue(700)]).toEqual([700, ["a"]]);
+  expect([schedule.takeDue(2_700), schedule.nextDeadline()]).toEqual([["a"], Infinity]);
+});

@@ -19,6 +19,8 @@ export interface Isolation {
 export interface GivingWayUser<Address> {
   /** Sends an ordinary request. A probe would disturb the probes of other nodes. */
   ask(address: Address, now: SteadyMs): void;
+  /** Whether a request for the address, and the frames that its answer may cause, fit into the budget now. */
+  mayAsk(address: Address, now: SteadyMs): boolean;
   probe(address: Address, now: SteadyMs): void;
   announce(address: Address, now: SteadyMs): void;
 }
@@ -120,10 +122,12 @@ export class GivingWay<Address> {
         this.answers(address);
         continue;
       }
+      if (!this.user.mayAsk(address, now)) continue;
       this.#contested.set(address, { dueAt: now + answerWithinMs, isAsked: true });
       yield address;
     }
     for (const address of this.#unasked) {
+      if (!this.user.mayAsk(address, now)) continue;
       this.#unasked.delete(address);
       yield address;
     }

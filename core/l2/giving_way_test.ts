@@ -8,7 +8,12 @@ function alone({ count = 1, reachesGateway = false, ownMac = macs.low, answering
   const asked: number[] = [];
   const answered = new Set(Array.from({ length: count }, (_, index) => index));
   const take = (address: number) => void answered.add(address);
-  const node = new GivingWay<number>({ ask: (address) => asked.push(address), probe: take, announce: take });
+  const node = new GivingWay<number>({
+    ask: (address) => asked.push(address),
+    mayAsk: () => true,
+    probe: take,
+    announce: take,
+  });
   node.set({ macs: [macs.rival], reachesGateway }, 0);
   for (const address of answered) node.answers(address);
   let now = 0;

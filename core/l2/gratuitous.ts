@@ -2,6 +2,7 @@ import { broadcastMac } from "#core/net/mod.ts";
 import { Queue, type Queued } from "#core/queue/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { arpOffsets, arpOperation } from "./arp.ts";
+import type { ArpBudget } from "./arp_budget.ts";
 import { arpRequest } from "./probe_frames.ts";
 
 /** An announcement is a request and a reply, as MetalLB sends them: hosts differ in which they accept. */
@@ -50,8 +51,8 @@ export const defaultGratuitousTiming: GratuitousTiming = {
 const repeatsAtOnce = 16;
 const repeatPauseMs = 1;
 /**
- * Refreshes are not urgent, and a switch with ARP inspection shuts a port down at 15 frames a second. They are therefore sent at
- * multiples of this time, for one address each, or for as few as it takes to refresh all within the interval.
+ * Refreshes are not urgent. They are sent at multiples of this time, for one address each, or for as few as it takes to refresh all
+ * within the interval.
  */
 const refreshStepMs = 500;
 /** A shorter interval than the default has shorter steps, so that it is kept as exactly. */
@@ -62,33 +63,60 @@ const refreshStepsMin = 120;
  */
 const fullBurstsMax = 100;
 
+export interface BurstOptions {
+  /** The address had no announcer before. */
+  readonly isUnused?: boolean;
+  /** No failover depends on the first frame, so it waits for the budget like the others. */
+  readonly mayWait?: boolean;
+}
+
 interface Entry<Address> extends Queued<Entry<Address>> {
   readonly address: Address;
   dueAt: SteadyMs;
   burstEndsAt: SteadyMs;
   readonly isUnused: boolean;
   singleFrames: number;
+  /** Set while the two frames of its first announcement are sent apart. It is the number of the one that was due last. */
+  half: 1 | 2 | undefined;
+}
+
+/** One call of `takeDue`, with the addresses and the number of frames that it has taken so far. */
+interface Turn<Address> {
+  readonly now: SteadyMs;
+  readonly budget: ArpBudget | undefined;
+  readonly due: Address[];
+  frames: number;
 }
 
 /**
- * Schedules the announcements of each address on one interface. All waits of a kind are equally long, so three queues
+ * Schedules the announcements of each address on one interface. All waits of a kind are equally long, so queues
  * in insertion order are also ordered by time, and every operation has constant cost.
+ *
+ * All frames wait for room in the interface's budget (arp_budget.ts), except the first of a failover.
  */
 export class GratuitousSchedule<Address> {
   readonly #entries = new Map<Address, Entry<Address>>();
-  readonly #fresh = new Queue<Entry<Address>>();
+  readonly #urgent = new Queue<Entry<Address>>();
+  readonly #secondHalves = new Queue<Entry<Address>>();
+  readonly #patient = new Queue<Entry<Address>>();
   readonly #burst = new Queue<Entry<Address>>();
   readonly #refresh = new Queue<Entry<Address>>();
   /** Cached, because it is read after each answered frame. */
   #nextDeadline: SteadyMs = Infinity;
   #pausedUntil: SteadyMs = -Infinity;
+  /** When the budget has room for the next frame of a first announcement, and for the next repetition. */
+  #roomAt = { announcement: -Infinity, repetition: -Infinity };
   /** The time of the latest refresh in the queue, before it was rounded to a step. */
   #lastRefreshAt: SteadyMs = -Infinity;
 
-  constructor(private readonly timing: GratuitousTiming = defaultGratuitousTiming) {}
+  constructor(
+    private readonly timing: GratuitousTiming = defaultGratuitousTiming,
+    private readonly budget: () => ArpBudget | undefined = () => undefined,
+  ) {}
 
-  /** Starts a burst, or restarts the current one. `isUnused`: the address had no announcer before. */
-  start(address: Address, now: SteadyMs, isUnused = false): void {
+  /** Starts a burst, or restarts the current one. */
+  start(address: Address, now: SteadyMs, { isUnused = false, mayWait = false }: BurstOptions = {}): void {
+    const isUrgent = !mayWait || this.#entries.get(address)?.queue === this.#urgent;
     this.#remove(address);
     const burstEndsAt = now + this.timing.burstMs;
     const entry = {
@@ -97,24 +125,33 @@ export class GratuitousSchedule<Address> {
       burstEndsAt,
       isUnused,
       singleFrames: 0,
+      half: undefined,
       queue: undefined,
       previous: undefined,
       next: undefined,
     };
     this.#entries.set(address, entry);
-    this.#fresh.push(entry);
+    (isUrgent ? this.#urgent : this.#patient).push(entry);
+    // The address may have suspended the budget.
+    this.#roomAt.announcement = this.#roomAt.repetition = -Infinity;
     this.#nextDeadline = this.#earliest();
+  }
+
+  /** The number of frames that first announcements still have to send. */
+  get owedFrames(): number {
+    return 2 * (this.#urgent.size + this.#patient.size) + this.#secondHalves.size;
   }
 
   /** True if more frames of its burst follow. */
   isInBurst(address: Address): boolean {
     const queue = this.#entries.get(address)?.queue;
-    return queue === this.#fresh || queue === this.#burst;
+    return queue !== undefined && queue !== this.#refresh;
   }
 
   /** How often the address was due for one frame in place of all of an announcement; 0 while it gets all. */
   singleFramesOf(address: Address): number {
-    return this.#entries.get(address)?.singleFrames ?? 0;
+    const entry = this.#entries.get(address);
+    return entry?.half ?? entry?.singleFrames ?? 0;
   }
 
   stop(address: Address): void {
@@ -129,22 +166,63 @@ export class GratuitousSchedule<Address> {
 
   /** Takes at most `max` due addresses, takeovers first, and schedules the next frames of each. */
   takeDue(now: SteadyMs, max: number): Address[] {
-    const due: Address[] = [];
-    const take = (queue: Queue<Entry<Address>>, upTo: number) => {
-      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < upTo; entry = queue.first) {
-        due.push(entry.address);
-        this.#again(entry, now);
-      }
-    };
-    take(this.#fresh, max);
+    const turn: Turn<Address> = { now, due: [], frames: 0, budget: this.budget() };
+    const { due } = turn;
+    this.#takeFirstAnnouncements(turn, max);
     const pauseAt = due.length + repeatsAtOnce;
-    if (now >= this.#pausedUntil) {
-      take(this.#burst, Math.min(max, pauseAt));
-      take(this.#refresh, Math.min(max, pauseAt));
-    }
+    if (now >= Math.max(this.#pausedUntil, this.#roomAt.announcement))
+      this.#takeRepetitions(turn, Math.min(max, pauseAt));
     if (due.length === pauseAt) this.#pausedUntil = now + repeatPauseMs;
     this.#nextDeadline = this.#earliest();
     return due;
+  }
+
+  /** Every address gets one frame before any gets its second, if the budget has no room for all. */
+  #takeFirstAnnouncements(turn: Turn<Address>, max: number): void {
+    const { now, due, budget } = turn;
+    const isRoomy = budget?.hasRoom("announcement", this.owedFrames, now) ?? true;
+    for (const queue of [this.#urgent, this.#patient])
+      for (let entry = queue.first; entry && due.length < max; entry = queue.first) {
+        if (queue === this.#patient && !this.#hasRoom("announcement", 1, turn)) break;
+        due.push(entry.address);
+        turn.frames += isRoomy ? 2 : 1;
+        if (isRoomy) this.#again(entry, now);
+        else {
+          entry.half = 1;
+          this.#secondHalves.push(entry);
+        }
+      }
+    // An address is due at most once in a turn.
+    if (due.length > 0) return;
+    for (let entry = this.#secondHalves.first; entry && due.length < max; entry = this.#secondHalves.first) {
+      if (!this.#hasRoom("announcement", 1, turn)) break;
+      due.push(entry.address);
+      turn.frames++;
+      this.#again(entry, now);
+      entry.half = 2;
+    }
+  }
+
+  #takeRepetitions(turn: Turn<Address>, max: number): void {
+    const { now, due } = turn;
+    for (const queue of [this.#burst, this.#refresh])
+      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < max; entry = queue.first) {
+        const frames = queue === this.#burst || this.timing.refreshesBothFrames ? 2 : 1;
+        // Refreshes with both frames are those of MetalLB's flag, so MetalLB would send them too.
+        const isExempt = queue === this.#refresh && this.timing.refreshesBothFrames;
+        if (!isExempt && !this.#hasRoom("repetition", frames, turn)) return;
+        due.push(entry.address);
+        turn.frames += frames;
+        this.#again(entry, now);
+      }
+  }
+
+  /** If there is no room, it notes when to look again. The budget does not know the frames of this turn yet. */
+  #hasRoom(kind: "announcement" | "repetition", frames: number, turn: Turn<Address>): boolean {
+    const { now, budget } = turn;
+    const at = budget?.roomAt(kind, turn.frames + frames, now) ?? now;
+    if (at > now && turn.frames === 0) this.#roomAt[kind] = at;
+    return at <= now;
   }
 
   #again(entry: Entry<Address>, now: SteadyMs): void {
@@ -153,8 +231,10 @@ export class GratuitousSchedule<Address> {
     const isRefresh = entry.queue === this.#refresh;
     if (isRefresh && this.timing.refreshesBothFrames) entry.singleFrames = 0;
     else if (isCrowded || entry.singleFrames > 0 || isRefresh) entry.singleFrames++;
-    // Time that it waited for other addresses does not shorten its burst.
-    if (entry.dueAt < this.#pausedUntil) entry.burstEndsAt += this.#pausedUntil - entry.dueAt;
+    entry.half = undefined;
+    // Time that it waited for other addresses or for the budget does not shorten its burst.
+    const heldUntil = Math.max(this.#pausedUntil, this.#roomAt.announcement, this.#roomAt.repetition);
+    if (entry.dueAt < heldUntil) entry.burstEndsAt += Math.min(now, heldUntil) - entry.dueAt;
     const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;
     entry.dueAt = isInBurst ? now + burstIntervalMs : this.#nextRefreshAt(now);
     (isInBurst ? this.#burst : this.#refresh).push(entry);
@@ -178,8 +258,14 @@ export class GratuitousSchedule<Address> {
   }
 
   #earliest(): number {
+    const { announcement, repetition } = this.#roomAt;
+    const announceAt = Math.min(firstDue(this.#patient), firstDue(this.#secondHalves));
     const repeatAt = Math.min(firstDue(this.#burst), firstDue(this.#refresh));
-    return Math.min(firstDue(this.#fresh), Math.max(repeatAt, this.#pausedUntil));
+    return Math.min(
+      firstDue(this.#urgent),
+      Math.max(announceAt, announcement),
+      Math.max(repeatAt, this.#pausedUntil, announcement, repetition),
+    );
   }
 }
 

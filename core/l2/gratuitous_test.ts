@@ -40,7 +40,7 @@ test("an announcement is a request and a reply, each naming the address as sende
 describe("GratuitousSchedule", () => {
   test.each([true, false])("a refresh after a crowded burst has both frames: %p", (refreshesBothFrames) => {
     const schedule = new GratuitousSchedule<number>({ ...defaultGratuitousTiming, refreshesBothFrames });
-    for (let address = 0; address < 200; address++) schedule.start(address, 0, true);
+    for (let address = 0; address < 200; address++) schedule.start(address, 0, { isUnused: true });
     run(schedule, 10_000);
     expect(schedule.singleFramesOf(0)).toBeGreaterThan(0);
     run(schedule, 70_000);
@@ -59,7 +59,7 @@ describe("GratuitousSchedule", () => {
     ["1,000 addresses that were taken over", 1_000, false, [0, 0, 0, 0, 0, 1]],
   ])("single frames in the burst and the first refresh of %s", (_, count, isUnused, expected) => {
     const schedule = new GratuitousSchedule<number>();
-    for (let address = 0; address < count; address++) schedule.start(address, 0, isUnused);
+    for (let address = 0; address < count; address++) schedule.start(address, 0, { isUnused });
     const turns = new Map<number, number[]>();
     for (let now = 0; now < 130_000; now = Math.max(now, schedule.nextDeadline()))
       for (const address of schedule.takeDue(now, 1_000))

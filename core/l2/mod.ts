@@ -11,6 +11,7 @@
  * ```
  */
 export { arpFrameBytes, arpOffsets, arpOperation, decodeArp, encodeArp } from "./arp.ts";
+export { ArpBudget, ArpBudgets, type ArpKind } from "./arp_budget.ts";
 export { CachedAnswers } from "./cached_answers.ts";
 export {
   conflictIntervalMs,
@@ -26,6 +27,7 @@ export { etherTypeArp, etherTypeIpv4, etherTypeIpv6, sameMacBytes } from "./ethe
 export { GatewaySchedule, gatewayRequest, linksToAskOn } from "./gateway_requests.ts";
 export { GivingWay, type Isolation } from "./giving_way.ts";
 export {
+  type BurstOptions,
   defaultGratuitousTiming,
   GratuitousSchedule,
   type GratuitousTiming,
@@ -66,6 +68,7 @@ export {
   ndpSolicitation,
   neighbourRequest,
   readNeighbourFrame,
+  requesterOf,
   unaskedAnswer,
   unicastRequest,
 } from "./probe_frames.ts";

@@ -8,7 +8,7 @@ import {
   macToBytes,
 } from "#core/net/mod.ts";
 import { arpOffsets, arpOperation, decodeArp, encodeArp, type Ipv4Number } from "./arp.ts";
-import { etherTypeArp, readU16, sameMacBytes } from "./ethernet.ts";
+import { etherTypeArp, readU16, readU32, sameMacBytes } from "./ethernet.ts";
 import { allNodes, ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
 import { decodeNdp, encodeNdp, type NdpOption, ndpOffsets, ndpOptionType, ndpType } from "./ndp.ts";
 
@@ -127,6 +127,17 @@ export function isCheckRequest(frame: Uint8Array): boolean {
   return readU16(frame, arpOffsets.etherType) === etherTypeArp
     ? sameMacBytes(frame, arpOffsets.targetMac, markBytes, 0)
     : readU16(frame, marks.flowAt) === marks.flow;
+}
+
+/**
+ * Who has sent a valid request. ARP also shows a host that probes for the address, and one that announces it. Allocates nothing.
+ */
+export function requesterOf(frame: Uint8Array): "check" | "prober" | "announcer" | "client" {
+  if (isCheckRequest(frame)) return "check";
+  if (readU16(frame, arpOffsets.etherType) !== etherTypeArp) return "client";
+  const sender = readU32(frame, arpOffsets.senderAddress);
+  if (sender === 0) return "prober";
+  return sender === readU32(frame, arpOffsets.targetAddress) ? "announcer" : "client";
 }
 
 /** The address that a frame of ARP or NDP asks or answers for, with the MAC of the asker or that of the answer. */

@@ -26,10 +26,10 @@ const retryMaxMs = 60_000;
  */
 const watchedForMs = 30 * 60_000;
 /**
- * Time between two such early probes of all addresses together, randomly shortened by up to a half. That is still longer than
- * `probesContested` probes take, so their frames do not add up at a switch that limits ARP.
+ * Time between two such early probes of all addresses together, randomly shortened by up to a half. `probesContested` probes
+ * take up to 1.5 s within the interface's budget (arp_budget.ts), so an address is announced within 4 s of its release.
  */
-const turnMs = 3_000;
+const turnMs = 2_500;
 
 interface Entry {
   sent: number;
@@ -114,6 +114,24 @@ export class Probing<Address> {
     this.#conflicted.set(address, { sent: 0, conflicts, firstConflictAt, dueAt });
     this.#nextDeadline = this.#earliest();
     return conflicts;
+  }
+
+  /** Whether the probe that is due now only repeats one for an address that no host has been seen to use. */
+  isSpare(address: Address): boolean {
+    const entry = this.#waiting.get(address);
+    return entry !== undefined && entry.conflicts === 0 && entry.sent > 1;
+  }
+
+  /** Whether the probe that is due now is the first after a conflict. The other host will probably answer it. */
+  isRetry(address: Address): boolean {
+    const entry = this.#waiting.get(address);
+    return entry !== undefined && entry.conflicts > 0 && entry.sent === 1;
+  }
+
+  /** The probe that is due now cannot be sent. It is due again after the usual interval. */
+  postpone(address: Address): void {
+    const entry = this.#waiting.get(address);
+    if (entry) entry.sent--;
   }
 
   /** The last probe may not have reached the network. If another host answered before, its silence proves nothing. */

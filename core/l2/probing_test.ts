@@ -66,9 +66,9 @@ describe("a conflict that lasts", () => {
     expect(contest(1, 120 * minuteMs, isUsed).passedAt).toEqual([]);
   });
 
-  test.each([2, 10, 500])("of %d addresses adds one probe in three seconds, and delays none", (addresses) => {
+  test.each([2, 10, 500])("of %d addresses adds one probe in 2.5 s, and delays none", (addresses) => {
     const probes = contest(addresses, 11 * minuteMs).probes.filter(({ at }) => at > minuteMs);
-    expect(probes.length).toBeLessThanOrEqual(10 * (addresses + 20));
+    expect(probes.length).toBeLessThanOrEqual(10 * (addresses + 24));
     for (const ofOne of Map.groupBy(probes, ({ address }) => address).values())
       expect(Math.max(...gapsOf(ofOne))).toBeLessThanOrEqual(Math.min(addresses * 3_000, minuteMs));
   });
@@ -103,7 +103,7 @@ describe("Probing", () => {
     expect(probing.takeDue(30, 64)).toEqual({ probe: ["b"], passed: [] });
   });
 
-  test("a conflict delays it: 0.6 seconds, doubled from the eighth on, three seconds after ten, and then it passes", () => {
+  test("a conflict delays it: 0.6 seconds, doubled from the eighth on, 2.5 seconds after ten, and then it passes", () => {
     const probing = new Probing<string>();
     probing.start("a", 0);
     const waits: number[] = [];
@@ -116,7 +116,7 @@ describe("Probing", () => {
     }
     expect(waits.slice(0, 7)).toEqual([600, 600, 600, 600, 600, 600, 600]);
     expect(waits.slice(7, 10)).toEqual([1_200, 2_400, 4_800]);
-    expect(waits.slice(10)).toEqual([3_000, 3_000]);
+    expect(waits.slice(10)).toEqual([2_500, 2_500]);
     expect(walk(probing, now, now + 1_000).map(([at, what]) => [at - now, what])).toEqual([
       ...Array.from({ length: 10 }, (_, index) => [100 * index, "probe"]),
       [1_000, "passed"],

@@ -2,7 +2,14 @@
  * Kubernetes lists a dead node's Pods as ready until it gives the node up. Under externalTrafficPolicy Cluster, kube-proxy
  * on every other node goes on choosing them, unless that node's speaker avoids them.
  */
-import { type ClusterState, canBeSteered, computed, isDead, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
+import {
+  type ClusterState,
+  canBeSteered,
+  computed,
+  isDead,
+  type OfState,
+  type SpeakerState,
+} from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { answeringNodes, routingNodes } from "./announcements.ts";

@@ -93,6 +93,12 @@ function knownAddresses({ nodes, speakers, config, groups }: ClusterState): (add
 
 /** The highest eleven free addresses in a row, or else the most in a row; undefined if none is free. */
 export function freeRange(candidates: readonly string[], used: readonly string[]): string | undefined {
+  const run = freeRun(candidates, used);
+  return run.length > 0 ? `${run[0]}-${run.at(-1)}` : undefined;
+}
+
+/** The addresses of {@link freeRange}. */
+export function freeRun(candidates: readonly string[], used: readonly string[]): string[] {
   let best: IpAddress[] = [];
   let run: IpAddress[] = [];
   for (const text of candidates) {
@@ -102,6 +108,5 @@ export function freeRange(candidates: readonly string[], used: readonly string[]
     run = isNext ? [...run, address].slice(-suggestedSize) : [address];
     if (run.length >= best.length) best = run;
   }
-  const [first, last] = [best[0], best.at(-1)];
-  return first && last && `${formatAddress(first)}-${formatAddress(last)}`;
+  return best.map(formatAddress);
 }

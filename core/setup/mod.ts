@@ -8,7 +8,7 @@
  * routerSide(state, "router")?.frr;
  * ```
  */
-export { freeRange, type NodeSubnet, nodeSubnet } from "./free_range.ts";
+export { freeRange, freeRun, type NodeSubnet, nodeSubnet } from "./free_range.ts";
 export {
   freePoolName,
   planSetup,

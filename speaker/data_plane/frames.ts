@@ -2,10 +2,10 @@ import type { TimeSource } from "#clock/mod.ts";
 import {
   checkRequest,
   defendIntervalMs,
-  isCheckRequest,
   type Owned,
   type OwnedTable,
   type Rival,
+  requesterOf,
 } from "#core/l2/mod.ts";
 import { addressInField, macToBytes } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
@@ -149,13 +149,22 @@ export class Frames {
 
   #sendWritten(port: Port, length: number, what: string, now: SteadyMs): boolean {
     const errno = port.socket.send(this.#sent, length);
-    if (errno !== 0) this.problems.report(`Cannot ${what} on ${port.name}: send: ${errnoName(errno)}`, now);
+    if (errno === 0) port.budget?.count(now);
+    else this.problems.report(`Cannot ${what} on ${port.name}: send: ${errnoName(errno)}`, now);
     return errno === 0;
   }
 
   #answer(port: Port, entry: Owned, now: SteadyMs): void {
+    const { budget } = port;
+    const requester = requesterOf(this.#received.bytes);
+    if (requester !== "check") budget?.countRequest(now);
+    if (requester === "check" && !port.hasRoom("checkAnswer", 1, now)) return;
+    // A host that announces the address is either its next node, or is told by a defence later.
+    if (requester === "announcer" && !port.hasRoom("repetition", 1, now)) return;
     const errno = port.socket.send(this.#sent, port.protocol.frameBytes);
-    if (errno === 0 && isCheckRequest(this.#received.bytes)) return;
+    if (requester === "client") budget?.countClientAnswer(now);
+    else budget?.count(now);
+    if (errno === 0 && requester === "check") return;
     entry.requests++;
     this.reports.counted(entry);
     if (errno === 0) entry.responses++;

@@ -8,6 +8,8 @@ import type { Ports } from "./ports.ts";
 
 /** How often the routing table is read at most, because a node may have thousands of routes. */
 const readEveryMs = 5_000;
+/** A request that has no room in the budget is looked at again after this time at the latest. */
+const postponedMaxMs = 1_050;
 
 /**
  * Tells the default gateways the MAC of an address that has moved, by an ARP or NDP request for the gateway that has this
@@ -28,8 +30,13 @@ export class Gateways {
   tick(now: SteadyMs): void {
     for (const entry of this.schedule.takeDue(now)) {
       const address = addressInField(entry.bytes);
-      const carrying = this.ports.all.filter((port) => port.carries(entry));
-      for (const port of linksToAskOn(address, carrying)) {
+      const ports = linksToAskOn(address, this.ports.carrying(entry));
+      const at = Math.max(...ports.map((port) => roomAt(port, now)));
+      if (at > now) {
+        this.schedule.postpone(entry, Math.min(at, now + postponedMaxMs));
+        continue;
+      }
+      for (const port of ports) {
         const mac = this.macOf(entry, port);
         if (!mac) continue;
         for (const gateway of this.#gatewaysOn(port, now))
@@ -46,4 +53,9 @@ export class Gateways {
     const texts = this.#routes.flatMap(({ device, gateway }) => (device === port.name ? gateway : []));
     return parseAddresses([...new Set(texts)]).filter(({ family }) => family === port.protocol.family);
   }
+}
+
+/** The gratuitous frames come first, because all hosts learn from them. */
+function roomAt({ budget, schedule }: Port, now: SteadyMs): SteadyMs {
+  return budget?.roomAt("announcement", 1 + schedule.owedFrames, now) ?? now;
 }

@@ -8,7 +8,9 @@
  */
 import type { TimeSource } from "#clock/mod.ts";
 import {
+  type ArpBudgets,
   announcedMac,
+  type BurstOptions,
   CachedAnswers,
   Disputes,
   GivingWay,
@@ -25,6 +27,7 @@ import {
 import { addressInField, type IpAddress, isLinkLocalPrefix, type Mac, macFromBytes } from "#core/net/mod.ts";
 import type { BackupAddress, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { sendProbes } from "./arp_probes.ts";
 import { Frames } from "./frames.ts";
 import { Gateways } from "./gateways.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
@@ -44,8 +47,14 @@ const turnBudget = 64;
  */
 const unknownConflictsMax = 3;
 
-/** After this thread was paused, the main thread gets this long to learn of addresses that other nodes have taken meanwhile. */
+/**
+ * The main thread gets this long to learn of a failed speaker, or of the addresses that other nodes have taken while this thread was
+ * paused.
+ */
 const catchUpMs = 1_000;
+
+/** For an address that is new, that this node has already, or that another node answers for until this one has announced it. */
+const patient: BurstOptions = { mayWait: true };
 
 /** What {@link Layer2} needs from the worker. */
 export interface Layer2Options {
@@ -53,6 +62,7 @@ export interface Layer2Options {
   report: (report: DataPlaneEvent) => void;
   problems: Problems;
   timing: GratuitousTiming;
+  budgets: ArpBudgets;
   messenger: Messenger;
   /** Returns whether other nodes may count this one as failed, and announce its addresses. */
   mayCountAsFailed(now: SteadyMs): boolean;
@@ -90,6 +100,8 @@ export class Layer2 implements Timed {
     ask: (entry, now) => {
       for (const port of this.ports.all) if (port.carries(entry)) this.#frames.ask(port, entry, now);
     },
+    // A node that gives way announces the other node's MAC, with two frames.
+    mayAsk: (entry, now) => this.ports.carrying(entry).every((port) => port.hasRoom("question", 3, now)),
     probe: (entry, now) => this.#startProbing(entry, now),
     announce: (entry, now) => this.#takeOver(entry, now),
   });
@@ -103,11 +115,12 @@ export class Layer2 implements Timed {
   readonly #unused = new Set<Owned>();
   /** The number of times that another speaker has failed or left. */
   #losses = 0;
+  #lostAt: SteadyMs = -Infinity;
   #doubtUntil: SteadyMs = -Infinity;
   #isLeaving = false;
 
   constructor(private readonly options: Layer2Options) {
-    const { clock, report, problems, timing, messenger, portsChanged } = options;
+    const { clock, report, problems, timing, budgets, messenger, portsChanged } = options;
     this.#reports = new Layer2Reports(clock, report);
     this.handover = new Handover(messenger, this.owned, {
       isHeld: (entry) => entry.isAnswered && this.#reports.isAnnounced(entry),
@@ -121,7 +134,7 @@ export class Layer2 implements Timed {
         if (this.#probing.has(entry) && !this.#probing.isHeld(entry)) this.#probing.start(entry, now);
       },
     });
-    this.ports = new Ports(this.owned, problems, timing, {
+    this.ports = new Ports(this.owned, problems, timing, budgets, {
       serve: (port, now) => this.#serve(port, turnBudget, now),
       opened: (port, now) => this.#opened(port, now),
       closed: (port) => this.#reports.forgetInterface(port.index, port.protocol.family),
@@ -156,7 +169,7 @@ export class Layer2 implements Timed {
   announceAgain(addresses: readonly string[], now: SteadyMs): void {
     for (const address of addresses) {
       const entry = this.owned.find(address);
-      if (entry?.isAnswered) this.#announce(entry, now);
+      if (entry?.isAnswered) this.#announce(entry, now, patient);
     }
   }
 
@@ -183,6 +196,7 @@ export class Layer2 implements Timed {
    */
   lost(node: string, why: "dead" | "left", now: SteadyMs, { hasStandIn = false } = {}): void {
     this.#losses++;
+    this.#lostAt = now;
     if (this.#isLeaving) return;
     this.speakersChanged(now);
     if (why === "left") this.handover.left(node, now);
@@ -278,7 +292,7 @@ export class Layer2 implements Timed {
     this.ports.tick(now);
     for (const port of this.ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
-    for (const entry of probe) this.#probe(entry, now);
+    if (probe.length > 0) this.#probe(probe, now);
     for (const entry of passed) this.#probesPassed(entry, now);
     this.handover.tick(now);
     this.#settleDisputes(now);
@@ -319,7 +333,7 @@ export class Layer2 implements Timed {
       if (wanted.yieldingTo !== undefined) this.#release(entry, wanted.yieldingTo, "limit");
       else if (wanted.needsProbe) this.#probeFirst(entry, now);
       else if (this.#mayCountAsFailed(now)) this.#startProbing(entry, now);
-      else this.#takeOver(entry, now);
+      else this.#takeOver(entry, now, this.#optionsOfMove(now));
       return;
     }
     if (what === "moved") this.#move(entry, now);
@@ -327,7 +341,12 @@ export class Layer2 implements Timed {
     else if (this.handover.keep(entry)) this.#announce(entry, now);
     else if (entry.isAnswered || this.#probing.has(entry)) return;
     else if (wanted.needsProbe) this.#probeFirst(entry, now);
-    else this.#takeOver(entry, now);
+    else this.#takeOver(entry, now, this.#optionsOfMove(now));
+  }
+
+  /** Unless a speaker has just been lost, the election's move is a handover. */
+  #optionsOfMove(now: SteadyMs): BurstOptions | undefined {
+    return now < this.#lostAt + catchUpMs ? undefined : patient;
   }
 
   #drop(entry: Owned | undefined): void {
@@ -367,38 +386,32 @@ export class Layer2 implements Timed {
     // Without the API server, this is the only way for a node that was unreachable to learn which node has had its address.
     this.options.report({ type: "announced-by", node: from, addresses: [entry.address] });
     // The host that answered the probe is the node that hands the address over.
-    if (this.#probing.has(entry)) this.#takeOver(entry, now);
+    if (this.#probing.has(entry)) this.#takeOver(entry, now, patient);
     // Neighbours may have cached the MAC of the node that gives the address up: after a short partition, or because that
     // node learned of the move late and announced once more.
     const wasClaimed = this.#disputes.has(entry);
     for (const port of this.ports.all)
       if (entry.isAnswered && port.carries(entry) && (wasClaimed || !port.schedule.isInBurst(entry)))
-        this.#startBurst(entry, port, now);
+        this.#startBurst(entry, port, now, patient);
   }
 
-  /** Without an interface that carries it, the address waits for one. */
-  #probe(entry: Owned, now: SteadyMs): void {
-    let isCarried = false;
-    for (const port of this.ports.all) {
-      if (!port.carries(entry)) continue;
-      isCarried = true;
-      this.#frames.send(port, port.protocol.probe(port, entry), "probe for an address", now);
-    }
-    if (!isCarried) this.#probing.hold(entry);
-    else if (this.#unused.has(entry) && this.#mayCountAsFailed(now))
-      this.#probing.unheard(entry, now, this.options.random());
+  #probe(due: readonly Owned[], now: SteadyMs): void {
+    const sent = sendProbes(due, { probing: this.#probing, ports: this.ports, frames: this.#frames }, now);
+    for (const entry of sent)
+      if (this.#unused.has(entry) && this.#mayCountAsFailed(now))
+        this.#probing.unheard(entry, now, this.options.random());
   }
 
   /** If the link went down after the last probe, an answer may have been lost. The probes are then repeated when it returns. */
   #probesPassed(entry: Owned, now: SteadyMs): void {
-    if (this.ports.all.some((port) => port.carries(entry))) this.#begin(entry, now);
+    if (this.ports.all.some((port) => port.carries(entry))) this.#begin(entry, now, patient);
     else this.#probing.hold(entry);
   }
 
-  #begin(entry: Owned, now: SteadyMs): void {
+  #begin(entry: Owned, now: SteadyMs, options?: BurstOptions): void {
     entry.isAnswered = true;
     this.#givingWay.answers(entry);
-    this.#announce(entry, now, this.#unused.delete(entry));
+    this.#announce(entry, now, { ...options, isUnused: this.#unused.delete(entry) });
   }
 
   #startProbing(entry: Owned, now: SteadyMs): void {
@@ -418,19 +431,20 @@ export class Layer2 implements Timed {
     this.#startProbing(entry, now);
   }
 
-  #takeOver(entry: Owned, now: SteadyMs): void {
+  #takeOver(entry: Owned, now: SteadyMs, options?: BurstOptions): void {
     entry.takenAt = now;
     this.#probing.stop(entry);
     this.#unused.delete(entry);
-    this.#begin(entry, now);
+    this.#begin(entry, now, options);
   }
 
-  #announce(entry: Owned, now: SteadyMs, isUnused = false): void {
-    for (const port of this.ports.all) if (port.carries(entry)) this.#startBurst(entry, port, now, isUnused);
+  #announce(entry: Owned, now: SteadyMs, options?: BurstOptions): void {
+    for (const port of this.ports.all) if (port.carries(entry)) this.#startBurst(entry, port, now, options);
   }
 
-  #startBurst(entry: Owned, port: Port, now: SteadyMs, isUnused = false): void {
-    port.schedule.start(entry, now, isUnused);
+  #startBurst(entry: Owned, port: Port, now: SteadyMs, options?: BurstOptions): void {
+    port.arrived(entry, now);
+    port.schedule.start(entry, now, options);
     this.#gateways.schedule.start(entry);
   }
 
@@ -495,7 +509,10 @@ export class Layer2 implements Timed {
       const { entry, mac } = rival;
       if (!this.#isDisputed(entry) || !this.ports.has(port)) continue;
       this.#reports.conflict(entry, mac, port, "owned", now);
-      if (this.#frames.defend(port, entry, now)) this.#gateways.schedule.start(entry);
+      // Two nodes dispute their addresses after one of them has announced them all, as MetalLB's speakers would both do.
+      port.arrived(entry, now);
+      if (!port.hasRoom("announcement", 2, now)) this.#disputes.add(rival, port, now);
+      else if (this.#frames.defend(port, entry, now)) this.#gateways.schedule.start(entry);
     }
   }
 }

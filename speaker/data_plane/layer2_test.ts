@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { defaultGratuitousTiming, encodeHandover, handoverKind } from "#core/l2/mod.ts";
+import { ArpBudgets, defaultGratuitousTiming, encodeHandover, handoverKind } from "#core/l2/mod.ts";
 import { Layer2 } from "./layer2.ts";
 import { Problems } from "./problems.ts";
 
@@ -15,6 +15,7 @@ function worker({ isPresumedDead = false } = {}) {
     report: () => {},
     problems: new Problems(() => {}),
     timing: defaultGratuitousTiming,
+    budgets: new ArpBudgets(),
     messenger: { send: () => {} },
     mayCountAsFailed: () => isPresumedDead,
     hearsNothing: () => false,

@@ -5,7 +5,7 @@
 
 import type { TimeSource } from "#clock/mod.ts";
 import { decodeSpeakerFacts, ipv4AddressNear, type NetworkState } from "#core/cluster/mod.ts";
-import type { Messenger } from "#core/l2/mod.ts";
+import type { ArpBudgets, Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, SelfCheckFault } from "#core/speaker/mod.ts";
 import type { Supervised } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -33,6 +33,7 @@ export interface Essentials {
   readonly clock: TimeSource;
   readonly ring: RingDriver;
   readonly layer2: Layer2;
+  readonly budgets: ArpBudgets;
   readonly bfd: BfdSessions;
   readonly facts: Facts;
   readonly problems: Problems;
@@ -107,13 +108,14 @@ function selfCheck({
  * the same gets no result. That does no harm, because only SYNs that were reported as sent count against a node.
  */
 function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<DeliveryDriver> {
-  const { clock, ring, facts, problems, report, socketsChanged } = essentials;
+  const { clock, ring, budgets, facts, problems, report, socketsChanged } = essentials;
   return {
     name: "delivery-check",
     create: (scope) =>
       new DeliveryDriver({
         messenger: messengerOf(ring, scope),
         problems,
+        budgets,
         report: scope.essential(report),
         socketsChanged: scope.essential(socketsChanged),
         now: () => clock.steady(),
@@ -164,8 +166,11 @@ function standingIn(
 }
 
 /** The main thread's part of the same name stops with this feature, withdraws its verdicts, and later sends its plans again. */
-function networkCheck({ problems, report }: Essentials): WorkerFeatureDefinition<NetworkDriver> {
-  return { name: "network-check", create: ({ essential }) => new NetworkDriver(problems, essential(report)) };
+function networkCheck({ problems, budgets, report }: Essentials): WorkerFeatureDefinition<NetworkDriver> {
+  return {
+    name: "network-check",
+    create: ({ essential }) => new NetworkDriver(problems, budgets, essential(report)),
+  };
 }
 
 /** The main thread's part of the same name stops with this feature. The nodes that are left in the kernel's set time out. */

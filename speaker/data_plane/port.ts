@@ -1,4 +1,7 @@
 import {
+  type ArpBudget,
+  type ArpBudgets,
+  type ArpKind,
   GratuitousSchedule,
   type GratuitousTiming,
   ipv6Bytes,
@@ -56,9 +59,10 @@ export class Port implements Source, PortLink {
     readonly protocol: PortProtocol,
     link: UsableLink,
     timing: GratuitousTiming,
+    private readonly budgets: ArpBudgets,
     readonly serve: (now: SteadyMs) => void,
   ) {
-    this.schedule = new GratuitousSchedule(timing);
+    this.schedule = new GratuitousSchedule(timing, () => this.budget);
     this.index = link.index;
     this.name = link.name;
     this.#link = link;
@@ -75,6 +79,19 @@ export class Port implements Source, PortLink {
 
   get macText(): Mac {
     return this.#link.mac;
+  }
+
+  get budget(): ArpBudget | undefined {
+    return this.budgets.of(this.macText, this.protocol.family);
+  }
+
+  hasRoom(kind: ArpKind, frames: number, now: SteadyMs): boolean {
+    return this.budget?.hasRoom(kind, frames, now) ?? true;
+  }
+
+  /** Notes that MetalLB would announce the address here now. It does so on each VLAN of a card. */
+  arrived({ address }: Owned, now: SteadyMs): void {
+    this.budget?.arrived(`${address} ${this.index}`, now);
   }
 
   get connected(): readonly Prefix[] {

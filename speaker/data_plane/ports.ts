@@ -1,4 +1,5 @@
 import {
+  type ArpBudgets,
   type GratuitousTiming,
   type Link,
   type Owned,
@@ -43,6 +44,7 @@ export class Ports {
     private readonly owned: OwnedTable,
     private readonly problems: Problems,
     private readonly timing: GratuitousTiming,
+    private readonly budgets: ArpBudgets,
     private readonly user: PortsUser,
   ) {}
 
@@ -59,6 +61,10 @@ export class Ports {
     return missing;
   }
 
+  carrying(entry: Owned): Port[] {
+    return this.all.filter((port) => port.carries(entry));
+  }
+
   /** Whether an interface carries the address. */
   carries(entry: Owned): boolean {
     for (const port of this.all) if (port.carries(entry)) return true;
@@ -73,6 +79,8 @@ export class Ports {
     const moved = this.#findSpare(new SpareInterfaces(usable));
     this.#links = usable;
     this.ownMacs = all.filter((link) => link.mac !== "").map((link) => macToBytes(link.mac));
+    // An empty list means that the interfaces are being read again.
+    if (all.length > 0) this.budgets.keepOnly(all.map(({ mac }) => mac));
     const present = new Map(usable.map((link) => [link.index, link] as const));
     for (const port of this.all) {
       const link = present.get(port.index);
@@ -158,7 +166,9 @@ export class Ports {
   /** The interface may be gone, or the privilege missing; the next event or rescan tries again. */
   #open(link: UsableLink, protocol: PortProtocol, now: SteadyMs): void {
     this.problems.attempt(now, () => {
-      const port: Port = new Port(protocol, link, this.timing, (at) => this.user.serve(port, at));
+      const port: Port = new Port(protocol, link, this.timing, this.budgets, (at) =>
+        this.user.serve(port, at),
+      );
       this.all = [...this.all, port];
       this.user.changed();
       for (const entry of this.owned.values()) port.include(entry);

@@ -10,7 +10,7 @@
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { momentOf, systemClock } from "#clock/mod.ts";
 import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
-import { defaultGratuitousTiming } from "#core/l2/mod.ts";
+import { ArpBudgets, defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { type SteadyMs, WallOffset } from "#core/time/mod.ts";
 import { EventFd, isLocalAddress, lowerOtherThreads, preferShortSlices } from "#io/mod.ts";
@@ -39,7 +39,8 @@ const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0
 
 const features = new WorkerFeatures({ clock, report, socketsChanged: watch });
 const knownStandIns = new KnownStandIns();
-const ring = new RingDriver(options, boot, clock, reportOfRing, problems, { socketsChanged: watch });
+const budgets = new ArpBudgets();
+const ring = new RingDriver(options, boot, clock, reportOfRing, problems, { budgets, socketsChanged: watch });
 const layer2 = new Layer2({
   clock,
   report,
@@ -49,6 +50,7 @@ const layer2 = new Layer2({
     refreshIntervalMs: options.gratuitousRefreshMs,
     refreshesBothFrames: options.refreshesBothFrames,
   },
+  budgets,
   messenger: ring,
   mayCountAsFailed: (now) => ring.core.mayCountAsFailed(now),
   hearsNothing: () => ring.hearsNothing,
@@ -101,7 +103,7 @@ const ending = new Ending(
 /** This is set from the command to stop until the goodbye, while the speaker searches for a stand-in. */
 let leaving: { graceMs: number } | undefined;
 const { delivery, standIns, networks, deadNodes, resetHold } = addOptionalFeatures(features, {
-  ...{ options, clock, ring, layer2, bfd, facts, problems },
+  ...{ options, clock, ring, layer2, budgets, bfd, facts, problems },
   report,
   socketsChanged: watch,
   goOnLeaving,

@@ -29,7 +29,11 @@ const requestEveryMs = 400;
 /** How long to wait after the first answer for other hosts with the same address. */
 const othersMs = 200;
 const limitMs = 2_000;
-const scannedMax = 64;
+/** A scan ends within 3.2 s, because the controller waits for 4 s. */
+const scannedMax = 11;
+const scanRounds = 2;
+/** The worker's budget (core/l2/arp_budget.ts) does not see a scan, so its requests must fit beside the checks' frames. */
+const scanEveryMs = 125;
 const lookEveryMs = 5;
 
 const requestSchema = v.variant("kind", [
@@ -65,8 +69,7 @@ const familyOf = { arp: "ipv4", ndp: "ipv6", tcp: undefined } as const;
 /**
  * Runs the network diagnostics that the console asks of this node. It finds out which host has an address of a pool
  * (ARP or NDP), or whether one of its TCP ports accepts connections. A scan finds out which of a few addresses in the
- * node's own subnet are in use. It runs one probe at a time, with at most three requests for an address within two
- * seconds.
+ * node's own subnet are in use. It runs one probe at a time, with at most three requests for an address.
  */
 export class Prober {
   #isBusy = false;
@@ -163,7 +166,7 @@ async function askNeighbours(
   let endsAt = startedAt + limitMs;
   for (let now = startedAt; now < endsAt && queries.length > 0 && !signal.aborted; now = performance.now()) {
     if (sent < requestsMax && answers.size === 0 && now >= startedAt + sent * requestEveryMs) {
-      for (const each of queries) each.send();
+      for (const each of queries) each.send(formatAddress(address));
       sent++;
     }
     for (const each of queries) {
@@ -186,11 +189,17 @@ async function scan(
 ): Promise<string[]> {
   using query = new NeighbourQuery(addresses, on);
   const used = new Set<string>();
-  for (let sent = 0; sent < requestsMax && !signal.aborted; sent++) {
-    query.send(used);
-    await Bun.sleep(requestEveryMs);
+  const listen = async (ms: number): Promise<void> => {
+    await Bun.sleep(ms);
     for (const { address } of query.takeAnswers()) used.add(address);
-  }
+  };
+  for (let round = 0; round < scanRounds; round++)
+    for (const address of addresses.map(formatAddress)) {
+      if (used.has(address) || signal.aborted) continue;
+      query.send(address);
+      await listen(scanEveryMs);
+    }
+  await listen(requestEveryMs);
   return [...used];
 }
 
@@ -215,8 +224,9 @@ class NeighbourQuery {
     this.#socket = new PacketSocket(name, index, neighbourEtherTypes[family], filter);
   }
 
-  send(except?: ReadonlySet<string>): void {
-    for (const [address, frame] of this.#frames) if (!except?.has(address)) sendFrame(this.#socket, frame);
+  send(address: string): void {
+    const frame = this.#frames.get(address);
+    if (frame) sendFrame(this.#socket, frame);
   }
 
   /** Returns what other hosts answered since the last call. */

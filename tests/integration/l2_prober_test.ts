@@ -49,12 +49,16 @@ describe.skipIf(skipReason !== undefined)(
       },
     );
 
-    test.each(["10.77.0.", "fd77::"])("scan: finds the used ones among 64 addresses from %s101", (start) => {
-      const addresses = Array.from({ length: 64 }, (_, index) => `${start}${101 + index}`);
-      const used = [`${start}101`, `${start}130`, `${start}164`];
-      for (const address of used) lan.ip("client", "addr", "add", address, "dev", "eth0");
-      expect(ask({ kind: "scan", addresses })).toEqual({ status: 200, body: { used } });
-    });
+    test.each(["10.77.0.", "fd77::"])(
+      "scan: finds the used ones among 11 addresses from %s101",
+      (start) => {
+        const addresses = Array.from({ length: 11 }, (_, index) => `${start}${101 + index}`);
+        const used = [`${start}101`, `${start}105`, `${start}111`];
+        for (const address of used) lan.ip("client", "addr", "add", address, "dev", "eth0");
+        expect(ask({ kind: "scan", addresses })).toEqual({ status: 200, body: { used } });
+      },
+      30_000,
+    );
 
     test("tcp: an open port, a closed one, and a missing host", async () => {
       const address = lan.address("client");
@@ -90,7 +94,7 @@ describe.skipIf(skipReason !== undefined)(
         { kind: "scan", addresses: ["10.77.0.1", "10.77.1.1"] },
         "in one subnet",
       ],
-      ["a scan of too many", { kind: "scan", addresses: Array(65).fill("10.77.0.1") }, "1 to 64 addresses"],
+      ["a scan of too many", { kind: "scan", addresses: Array(12).fill("10.77.0.1") }, "1 to 11 addresses"],
       ["a port that is none", { kind: "tcp", address: "10.77.0.1", port: 0 }, "the request must be"],
     ])("refuses %s", (_, request, error) => {
       const answer = ask(request);

@@ -9,7 +9,7 @@ import {
   Sender,
   withoutMisaddressed,
 } from "#core/delivery/mod.ts";
-import type { Link, Messenger } from "#core/l2/mod.ts";
+import type { ArpBudgets, Link, Messenger } from "#core/l2/mod.ts";
 import type { Mac } from "#core/net/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -25,6 +25,7 @@ import { DeliverySockets } from "./sockets.ts";
 export interface DeliveryDependencies {
   readonly messenger: Messenger;
   readonly problems: Problems;
+  readonly budgets: ArpBudgets;
   report(event: DataPlaneEvent): void;
   socketsChanged(): void;
   now(): SteadyMs;
@@ -51,13 +52,13 @@ export class DeliveryDriver implements WorkerFeature {
   #waiting: Parameters<Sender["run"]>[] = [];
 
   constructor(private readonly dependencies: DeliveryDependencies) {
-    const { problems, socketsChanged: changed, now } = dependencies;
+    const { problems, budgets, socketsChanged: changed, now } = dependencies;
     this.sockets = new DeliverySockets(
       { receive: (segment, at) => this.sender.receive(segment, at), changed },
       problems,
       now,
     );
-    this.neighbourRequests = new NeighbourRequests(problems, changed);
+    this.neighbourRequests = new NeighbourRequests(problems, budgets, changed);
     this.clientWatcher = new ClientWatcher(dependencies);
     this.sender = new Sender(this.sockets, Math.random);
   }

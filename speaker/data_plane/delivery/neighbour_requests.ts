@@ -6,7 +6,14 @@ import {
   type ReplyCounts,
   replyWithinMs,
 } from "#core/delivery/mod.ts";
-import { checkRequest, isCheckRequest, readNeighbourFrame, solicitedNodeGroup } from "#core/l2/mod.ts";
+import {
+  type ArpBudget,
+  type ArpBudgets,
+  checkRequest,
+  isCheckRequest,
+  readNeighbourFrame,
+  solicitedNodeGroup,
+} from "#core/l2/mod.ts";
 import { addressToBytes, type Family, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
@@ -27,12 +34,15 @@ import { sourceOn } from "./sockets.ts";
 const openMax = 64;
 /** Each request is sent three times, because the other node may not have been listening yet. */
 const sendsPerRequest = 3;
+/** If the interface's budget is short, only this one of them is sent. Both nodes listen by then, and its answer still comes in time. */
+const essentialSend = 2;
 
 interface Listener extends Source {
   readonly link: UsableLink;
   readonly family: Family;
   readonly socket: PacketSocket;
   readonly groups: Ipv6Groups;
+  readonly budget: ArpBudget | undefined;
 }
 
 interface OpenRequest {
@@ -41,6 +51,10 @@ interface OpenRequest {
   readonly frame: Uint8Array;
   readonly listener: Listener;
   readonly counts: ReplyCounts;
+  /** How often the request has been due. */
+  turns: number;
+  /** The budget has kept the request from having a result. It is reported as not sent, which counts against no node. */
+  isVoid?: true;
   nextAt: SteadyMs;
   done(now: SteadyMs): void;
 }
@@ -69,6 +83,7 @@ export class NeighbourRequests {
 
   constructor(
     private readonly problems: Problems,
+    private readonly budgets: ArpBudgets,
     private readonly socketsChanged: () => void,
   ) {}
 
@@ -106,6 +121,7 @@ export class NeighbourRequests {
           frame: checkRequest(link.mac, from, address),
           listener,
           counts,
+          turns: 0,
           nextAt: now,
           done,
         });
@@ -128,17 +144,24 @@ export class NeighbourRequests {
 
   tick(now: SteadyMs): void {
     for (const request of this.#open) {
-      const { listener, counts, frame, nextAt } = request;
-      if (nextAt > now) continue;
-      if (counts.sent === sendsPerRequest) {
-        this.#end(request, now);
-        continue;
-      }
-      if (++counts.sent === 2) this.#changeGroup(request, "add", now);
-      sendFrame(listener.socket, frame);
-      request.nextAt = now + replyWithinMs / sendsPerRequest;
+      if (request.nextAt > now) continue;
+      if (request.turns === sendsPerRequest) this.#end(request, now);
+      else this.#send(request, now);
     }
     for (const request of this.#watched) if (request.endsAt <= now) this.#endWatch(request, now);
+  }
+
+  #send(request: OpenRequest, now: SteadyMs): void {
+    const { listener, counts, frame } = request;
+    const { budget, socket } = listener;
+    request.nextAt = now + replyWithinMs / sendsPerRequest;
+    if (++request.turns === 2) this.#changeGroup(request, "add", now);
+    const isEssential = request.turns === essentialSend;
+    if (budget?.hasRoom(isEssential ? "announcement" : "repetition", 1, now) ?? true) {
+      counts.sent++;
+      budget?.count(now);
+      sendFrame(socket, frame);
+    } else if (isEssential) request.isVoid = true;
   }
 
   #serve(listener: Listener, now: SteadyMs): void {
@@ -151,6 +174,10 @@ export class NeighbourRequests {
         if (request.listener !== listener || request.address.value !== address?.value) continue;
         if (!isAnswer && isCheckRequest(frame)) counts.hasHeard = true;
         if (isAnswer && !isGratuitous) counts[destination.macs.includes(mac) ? "answered" : "elsewhere"] = 1;
+        // This node's responder may have left that request unanswered, which is no fault (core/l2/arp_budget.ts).
+        const isOwn = destination.macs.length === 0;
+        if (isOwn && !isAnswer && listener.budget?.hasRoom("checkAnswer", 1, now) === false)
+          request.isVoid = true;
         if (counts.answered > 0) this.#end(request, now);
       }
       if (address && isAnswer && !isGratuitous) this.#noteAnswer(listener, address, mac, now);
@@ -174,7 +201,8 @@ export class NeighbourRequests {
 
   #end(request: OpenRequest, now: SteadyMs): void {
     this.#open.delete(request);
-    if (request.counts.sent >= 2) this.#changeGroup(request, "drop", now);
+    if (request.isVoid) request.counts.sent = 0;
+    if (request.turns >= 2) this.#changeGroup(request, "drop", now);
     this.#guarded(now, () => this.#listen(request.listener, []));
     request.done(now);
   }
@@ -197,6 +225,7 @@ export class NeighbourRequests {
       family,
       socket,
       groups,
+      budget: this.budgets.of(link.mac, family),
       fd: socket.fd,
       serve: (now) => this.#serve(listener, now),
     };

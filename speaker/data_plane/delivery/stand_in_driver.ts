@@ -125,7 +125,7 @@ export class StandInDriver implements WorkerFeature {
       const index = number % testAnswersMax;
       const answer = standIn.request.test.answers[index];
       if (message.kind === "listening" && answer && standIn.listening(index, number !== index))
-        this.#answers.send(answer);
+        this.#answers.send(answer, now);
       if (message.kind !== "heard") return;
       standIn.heard(index);
       this.#publish(standIn, now);

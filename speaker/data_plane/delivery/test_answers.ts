@@ -35,9 +35,11 @@ export class TestAnswers {
   ) {}
 
   /** A frame that cannot be sent counts as lost. */
-  send(answer: TestAnswer): void {
+  send(answer: TestAnswer, now: SteadyMs): void {
     const { port, frame } = this.prepare(answer) ?? {};
-    if (port && frame) sendFrame(port.socket, frame);
+    if (!port || !frame) return;
+    port.budget?.count(now);
+    sendFrame(port.socket, frame);
   }
 
   /** Calls `heard` if the frame arrives soon and unchanged. Returns false if this node cannot receive it. */

@@ -1,4 +1,5 @@
 import { isEqual } from "#core/equal/mod.ts";
+import type { ArpBudgets } from "#core/l2/mod.ts";
 import { CardLoads } from "#core/load/mod.ts";
 import { prefixOfText } from "#core/net/mod.ts";
 import type { DataPlaneEvent, NetworkPlan } from "#core/speaker/mod.ts";
@@ -42,6 +43,7 @@ export class NetworkDriver implements WorkerFeature {
 
   constructor(
     private readonly problems: Problems,
+    private readonly budgets: ArpBudgets,
     private readonly report: (event: DataPlaneEvent) => void,
   ) {}
 
@@ -83,7 +85,7 @@ export class NetworkDriver implements WorkerFeature {
     this.#checks = this.#plans.flatMap((plan) => {
       const links = this.#links.filter(({ name }) => plan.cards.includes(name));
       const known = before.find((each) => each.plan.subnet === plan.subnet && isEqual(each.links, links));
-      const check = known ?? new SubnetCheck(plan, prefixOfText(plan.subnet), links);
+      const check = known ?? new SubnetCheck(plan, prefixOfText(plan.subnet), links, this.budgets);
       const prepare = (): true => {
         check.open();
         check.update(plan, this.#routes);

@@ -1,4 +1,5 @@
 import {
+  type ArpBudgets,
   judgeLink,
   type LinkResult,
   Neighbour,
@@ -63,6 +64,7 @@ export class SubnetCheck {
     public plan: NetworkPlan,
     private readonly subnet: Prefix,
     readonly links: readonly UsableLink[],
+    private readonly budgets: ArpBudgets,
   ) {}
 
   /** Opens the sockets unless they are open. Throws if a card has gone meanwhile. */
@@ -176,8 +178,14 @@ export class SubnetCheck {
     if (target.neighbour.hasLost(1)) target.unicast = undefined;
     target.neighbour.asked(isBusy);
     target.askedAt = now;
-    if (target.unicast) sendFrame(target.unicast.card.socket, target.unicast.frame);
-    else for (const card of this.#cards) sendFrame(card.socket, requestFor(card, target));
+    if (target.unicast) this.#send(target.unicast.card, target.unicast.frame, now);
+    else for (const card of this.#cards) this.#send(card, requestFor(card, target), now);
+  }
+
+  /** A failover may depend on the result, so a request never waits for the budget. The driver limits their rate. */
+  #send({ link, source, socket }: Card, frame: Uint8Array, now: SteadyMs): void {
+    this.budgets.of(link.mac, source.family)?.count(now);
+    sendFrame(socket, frame);
   }
 
   #read(card: Card): void {

@@ -2,9 +2,17 @@
  * A node that misses other speakers' heartbeats cannot tell whether they have failed or its own link has. It therefore sends
  * an ARP or NDP request to its default gateway (core/membership/ring/failure_detector.ts).
  */
-import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
+import {
+  type ArpBudget,
+  type ArpBudgets,
+  decodeArp,
+  decodeNdp,
+  ndpType,
+  neighbourRequest,
+} from "#core/l2/mod.ts";
 import type { GatewayAnswer } from "#core/membership/ring/mod.ts";
 import {
+  type Family,
   type IpAddress,
   isLinkLocal,
   type Mac,
@@ -48,6 +56,7 @@ export function ownLinks(
 
 /** A request to the gateway on one interface, and how to recognize the answer. */
 export interface GatewayRequest {
+  readonly family: Family;
   readonly etherType: number;
   /** A socket filter that accepts only frames about the gateway. */
   readonly filter: Uint8Array;
@@ -66,6 +75,7 @@ export function gatewayRequestFor(gateway: string, link: OwnLink): GatewayReques
   const source = (family === "ipv6" && own.find(isLinkLocal)) || own[0];
   if (!source) return undefined;
   return {
+    family,
     etherType: neighbourEtherTypes[family],
     filter: neighbourFilter(link.index, family, [target]),
     frame: neighbourRequest(link.mac, source, target),
@@ -91,6 +101,7 @@ const framesPerRead = 64;
 interface Open {
   readonly request: GatewayRequest;
   readonly socket: PacketSocket;
+  readonly budget: ArpBudget | undefined;
 }
 
 /**
@@ -107,6 +118,7 @@ export class GatewayProbe implements Timed {
 
   constructor(
     private readonly problems: Problems,
+    private readonly budgets: ArpBudgets,
     private readonly answer: (answer: GatewayAnswer, now: SteadyMs) => void,
     private readonly gateways: () => readonly string[],
     private readonly socketsChanged: () => void,
@@ -130,7 +142,7 @@ export class GatewayProbe implements Timed {
     if (this.#open.length === 0) this.answer("silent", now);
     else {
       this.#endsAt = now + limitMs;
-      this.#repeat(now);
+      this.#send(this.#open, now);
       this.socketsChanged();
     }
   }
@@ -165,12 +177,21 @@ export class GatewayProbe implements Timed {
     if (!request) return [];
     const open = () => new PacketSocket(link.name, link.index, request.etherType, request.filter);
     const socket = this.problems.attempt(now, open, `Cannot ask the gateway on ${link.name}`);
-    return socket ? [{ request, socket }] : [];
+    return socket ? [{ request, socket, budget: this.budgets.of(link.mac, request.family) }] : [];
   }
 
+  /** A gateway that stays silent is asked again and again, so only the first request of each series is sure to be sent. */
   #repeat(now: SteadyMs): void {
+    this.#send(
+      this.#open.filter(({ budget }) => budget?.hasRoom("repetition", 1, now) ?? true),
+      now,
+    );
+  }
+
+  #send(requests: readonly Open[], now: SteadyMs): void {
     this.#repeatAt = now + repeatMs;
-    for (const { request, socket } of this.#open) {
+    for (const { request, socket, budget } of requests) {
+      budget?.count(now);
       const errno = sendFrame(socket, request.frame);
       if (errno !== 0) this.problems.report(`Cannot ask the gateway: send: ${errnoName(errno)}`, now);
     }

@@ -1,5 +1,6 @@
 import { type TimeSource, wallTimeOf } from "#clock/mod.ts";
 import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
+import { ArpBudgets } from "#core/l2/mod.ts";
 import {
   type Boot,
   type Datagram,
@@ -77,7 +78,12 @@ export class RingDriver implements Source, Timed {
     private readonly clock: TimeSource,
     private readonly report: (report: DataPlaneEvent) => void,
     private readonly problems: Problems,
-    { random = Math.random, gateways = defaultGateways, socketsChanged = (): void => {} } = {},
+    {
+      random = Math.random,
+      gateways = defaultGateways,
+      budgets = new ArpBudgets(),
+      socketsChanged = (): void => {},
+    } = {},
   ) {
     const { node, heartbeatIntervalMs: intervalMs, heartbeatAddress, heartbeatPort, heartbeatKey } = options;
     this.#socket = new UdpSocket(heartbeatAddress, heartbeatPort);
@@ -96,7 +102,7 @@ export class RingDriver implements Source, Timed {
     });
     const answer = (each: GatewayAnswer, now: SteadyMs) =>
       this.#carryOut(this.#ring.gatewayAnswered(each, now), now);
-    this.#gateway = new GatewayProbe(problems, answer, gateways, socketsChanged);
+    this.#gateway = new GatewayProbe(problems, budgets, answer, gateways, socketsChanged);
     this.#reports = new RingReports(clock, report);
   }
 

@@ -2,7 +2,9 @@
  * `held_up_sender_child.ts LINK TRIES`, both as JSON: sends the tries for another node, and is held up until their time is
  * over. Prints the tallies that the other node gets.
  */
+
 import { decodeDelivery, replyWithinMs } from "#core/delivery/mod.ts";
+import { ArpBudgets } from "#core/l2/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { DeliveryDriver } from "#speaker/data_plane/delivery/delivery_driver.ts";
 
@@ -11,6 +13,7 @@ const [link, packets] = process.argv.slice(2).map((text) => JSON.parse(text));
 let nowMs = 0;
 const now = () => nowMs;
 const driver = new DeliveryDriver({
+  budgets: new ArpBudgets(),
   messenger: { send: (_node, _topic, bytes) => console.log(JSON.stringify(decodeDelivery(bytes))) },
   socketsChanged() {},
   now,
