@@ -534,7 +534,16 @@ export class ClusterState {
       }
     }
     const holders = [...addresses].flatMap((address) => [...this.groups.holdersOf(address)]);
-    return { services: [...services, ...holders], areFactsChanged };
+    const unknown = known?.refusal && !speakers.get(event.pod)?.refusal ? this.#restartUnannounced() : [];
+    return { services: [...services, ...holders, ...unknown], areFactsChanged };
+  }
+
+  /** A speaker that refused to report may have announced these Services, so that time must not count as an outage. */
+  #restartUnannounced(): string[] {
+    const records = [...this.byStatus.unannounced];
+    for (const record of records) Object.assign(record, { since: this.now.wallMs, isOverdue: false });
+    for (const delayMs of [graceMs.unannounced, graceMs.passing]) this.#tickAfter(delayMs);
+    return records.map(({ key }) => key);
   }
 
   #observeSessions({ node, sessions }: SpeakerState): void {
