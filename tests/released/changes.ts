@@ -11,6 +11,6 @@ export const changes: ReadonlyMap<string, readonly string[]> = new Map([
   ["metallb check config_map.yaml: exit 0", ["metallb check config_map.yaml: exit 2"]],
   // Empty, so that a user's false wins over the profile. Without a profile it is still off.
   ["default .speaker.netAdmin = false", []],
-  // With --net-admin it is auto, and else still 0.
+  // It is auto, so that a short fault breaks no connection.
   ["metallb speaker --takeover-delay: default 0", []],
 ]);
