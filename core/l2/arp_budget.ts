@@ -28,6 +28,8 @@ const windowMs = 1_050;
 const ceilings = {
   /** Answers another node's delivery check. An answer cannot wait, so it is left out. The check then has no result, and is repeated. */
   checkAnswer: 12,
+  /** Takes the clients back from another host that has announced this node's address. */
+  defence: 12,
   /** Tells the network or the gateway of an address that has just arrived, or lets the delivery check have a result. */
   announcement: 12,
   /** Asks whether a host has an address. */
@@ -68,6 +70,7 @@ export class ArpBudget {
   /** The last addresses that have arrived, the oldest first. */
   readonly #arrivals = new Map<string, SteadyMs>();
   #suspendedUntil: SteadyMs = -Infinity;
+  #reservedUntil: SteadyMs = -Infinity;
 
   /** Counts a frame that has been sent, other than an answer to a client. */
   count(now: SteadyMs): void {
@@ -96,12 +99,18 @@ export class ArpBudget {
     this.#suspendedUntil = Math.max(this.#suspendedUntil, now + suspendedMs.atLeast) + suspendedMs.perAddress;
   }
 
+  /** Lets only defences be sent for one window. Clients fail until a defence is sent, and the checks are busiest during a fault. */
+  reserveForDefence(now: SteadyMs): void {
+    this.#reservedUntil = now + windowMs;
+  }
+
   /** When this many frames may be sent, unless others are sent before. It is Infinity if they are too many for one window. */
   roomAt(kind: ArpKind, frames: number, now: SteadyMs): SteadyMs {
     // The port has no limit if MetalLB's answers alone would exceed it.
     if (now < this.#suspendedUntil || now < this.#requests.atMostAt(switchLimit)) return now;
     const others = ceilings[kind] - frames;
-    return Math.min(this.#all.atMostAt(others), this.#own.atMostAt(others - clientShare));
+    const at = Math.min(this.#all.atMostAt(others), this.#own.atMostAt(others - clientShare));
+    return kind === "defence" ? at : Math.max(at, this.#reservedUntil);
   }
 
   hasRoom(kind: ArpKind, frames: number, now: SteadyMs): boolean {

@@ -98,3 +98,12 @@ describe("gratuitous frames within a budget", () => {
     expect(refreshes.length).toBeWithin(2 * 20 * 9, 2 * 20 * 11);
   });
 });
+
+test("a defence that has found no room gets the next window before the checks", () => {
+  const budget = new ArpBudget();
+  for (let frames = 0; frames < 12; frames++) budget.count(0);
+  expect(budget.hasRoom("defence", 2, 500)).toBe(false);
+  budget.reserveForDefence(500);
+  expect(["defence", "announcement"].map((kind) => budget.hasRoom(kind, 2, 1_500))).toEqual([true, false]);
+  expect(budget.hasRoom("announcement", 2, 1_550)).toBe(true);
+});

@@ -511,8 +511,10 @@ export class Layer2 implements Timed {
       this.#reports.conflict(entry, mac, port, "owned", now);
       // Two nodes dispute their addresses after one of them has announced them all, as MetalLB's speakers would both do.
       port.arrived(entry, now);
-      if (!port.hasRoom("announcement", 2, now)) this.#disputes.add(rival, port, now);
-      else if (this.#frames.defend(port, entry, now)) this.#gateways.schedule.start(entry);
+      if (!port.hasRoom("defence", 2, now)) {
+        port.budget?.reserveForDefence(now);
+        this.#disputes.add(rival, port, now);
+      } else if (this.#frames.defend(port, entry, now)) this.#gateways.schedule.start(entry);
     }
   }
 }

@@ -97,6 +97,7 @@ if (isAll)
       ["packet loss", "flat --seed 5"],
       ["a fault of 8 s", "second-card --seed 23"],
       ["a port that limits ARP", "flat --seed 4"],
+      ["a deaf node that announces all addresses", "flat --seed 3039"],
       ["a lost gateway beside a flooded node", "two-nodes --seed 2013"],
       ["a node that cannot send again and again", "two-racks --seed 6"],
     ])("with the default settings, %s does no more harm than in safe mode", (_, round) =>

@@ -16,7 +16,7 @@ Speakers
   node1 POD ready 0 0
   node2 POD ready 0 0
   node3 POD ready 1 0
-  Failover without a delay: WHY
+  Failover DELAY
 
 If a node fails
 FORECAST`;
@@ -102,7 +102,10 @@ function untilStatus(admin: Terminal, exitCode: number, text: string): Promise<t
         .replaceAll(/\S*speaker-\w{5}\b/g, "POD")
         .replace(/(?<=\/11 )\S+/, "ADVERTISEMENT")
         // It depends on the rights.
-        .replace(/(?<=without a delay: )(the nodes forward packets|a short fault breaks).*/, "WHY")
+        .replace(
+          /(?<=Failover )(without a delay: the nodes forward packets|waits 5 s: the wait keeps connections).*/,
+          "DELAY",
+        )
         // It depends on where the Pods run.
         .replace(/(?<=If a node fails\n)(.+\n)+/, "FORECAST\n");
       expect(stdout).toMatch(/default\/metallb-demo is down for about 6 min: all its Pods run there/);
