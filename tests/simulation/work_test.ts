@@ -68,7 +68,14 @@ test.each([
   [
     "speaker",
     "a new Service, of four a second",
-    { wakeUps: 20.5, workerWakeUps: 29.5, decisions: 20.5, elections: 1.5, elementChanges: 1.4, requests: 1.1 },
+    {
+      wakeUps: 20.5,
+      workerWakeUps: 29.5,
+      decisions: 20.5,
+      elections: 1.5,
+      elementChanges: 1.4,
+      requests: 1.1,
+    },
   ],
   ["controller", "a new Service, of four a second", { wakeUps: 11.3, events: 5.5, polls: 1, requests: 1.6 }],
 ])("the work of one %s for %s", (part, span, limits) => {
