@@ -40,21 +40,23 @@ test.each([...usual, ...(isAll ? rare : [])])(
   },
 );
 
-test.if(isAll).each(["short-outage", "pause", "isolated"])(
-  "%s: the limit holds while seven addresses move and return",
-  async (situation) => {
-    const { peak, announcedMs } = await ratesOf(situation, 7);
-    expect(peak).toBeLessThanOrEqual(15);
-    expect(announcedMs).toBeLessThan(1_000);
-  },
-);
+if (isAll)
+  test.each(["short-outage", "pause", "isolated"])(
+    "%s: the limit holds while seven addresses move and return",
+    async (situation) => {
+      const { peak, announcedMs } = await ratesOf(situation, 7);
+      expect(peak).toBeLessThanOrEqual(15);
+      expect(announcedMs).toBeLessThan(1_000);
+    },
+  );
 
 test("eight new addresses do not wait, because MetalLB exceeds the limit with them too", async () => {
   expect((await ratesOf("new", 8)).announcedMs).toBeLessThan(400);
 });
 
-test.if(isAll)("at rest, the limit holds while 120 addresses are checked and refreshed", async () => {
-  const { peak, requests, replies } = await ratesOf("rest", 120);
-  expect(peak).toBeLessThanOrEqual(15);
-  expect(Math.min(requests, replies)).toBeGreaterThanOrEqual(1);
-});
+if (isAll)
+  test("at rest, the limit holds while 120 addresses are checked and refreshed", async () => {
+    const { peak, requests, replies } = await ratesOf("rest", 120);
+    expect(peak).toBeLessThanOrEqual(15);
+    expect(Math.min(requests, replies)).toBeGreaterThanOrEqual(1);
+  });
