@@ -13,6 +13,8 @@ const unreached: Readonly<Record<string, string>> = {
   "part return-paths: event neighbours": "the simulated kernel has no subnets, and so no gateways",
   "part egress: event flows-counted": "the simulated kernel has no conntrack",
   "part kernel: event uninstalled": "the simulated Pods are never uninstalled",
+  "part delivery-check: event client-seen": "the simulated client sends only ARP and NDP",
+  "part network-check: event client-seen": "the simulated client sends only ARP and NDP",
   "controller events: get remembered": "only a unit test reads it",
   "driver events: routesRefused()": "the simulated routers send no routes",
 };
