@@ -13,7 +13,7 @@ import { remoteAddress } from "../serve.ts";
 
 /** Each port allows the holders of a different set of permissions. */
 export interface SpeakerAuth {
-  /** Those who may list Services in all namespaces. */
+  /** Accounts that may list Services in all namespaces. */
   readonly readers: AuthPort;
   /** The controller, and those who may start a probe in the console. */
   readonly probers: AuthPort;
