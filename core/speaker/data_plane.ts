@@ -85,6 +85,8 @@ export interface NetworkPlan {
   /** The time between two requests while all results are steady, and the shortest time between two requests to a gateway then. */
   readonly everyMs: number;
   readonly gatewayEveryMs: number;
+  /** Whether the check keeps its higher rate although the results no longer change. */
+  readonly staysInDoubt?: boolean;
   /** No request is sent while the card is quiet. */
   readonly isOnlyUnderLoad?: boolean;
 }

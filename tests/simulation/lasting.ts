@@ -43,6 +43,7 @@ const options = new Command("bun run lasting")
       "instead of a round, break this part of the pool's subnet for all nodes",
     ).choices(Object.keys(sharedFaults)),
   )
+  .option("--timing <number>", "play the same rounds with other random timers", wholeNumber, 0)
   .option("--full-nodes", "let the Pods use all the CPU time in every round, and not only in a quarter")
   .option("--without-failover", "disable the product's failover, to see that the rules notice it")
   .option("--harmful-remedy", "plant a remedy that does harm, to see that the comparison notices it")
@@ -139,7 +140,8 @@ async function onNewSite(
   work: (site: InstanceType<typeof SimulatedSite>) => Promise<void>,
 ): Promise<string[]> {
   const controlPlane = plugsOf(network.shape, "control");
-  const { failure } = await simulate({ seed, trace: options.trace && console.log, controlPlane }, (lan) =>
+  const settings = { seed: seed + options.timing, trace: options.trace && console.log, controlPlane };
+  const { failure } = await simulate(settings, (lan) =>
     work(new SimulatedSite(lan, network, options.compare ?? "recommended")),
   );
   return failure ? [`${failure.invariant}: ${failure.message}`] : [];

@@ -100,6 +100,7 @@ if (isAll)
       ["a deaf node that announces all addresses", "flat --seed 3039"],
       ["a lost gateway beside a flooded node", "two-nodes --seed 2013"],
       ["a node that cannot send again and again", "two-racks --seed 6"],
+      ["a gateway that answers for one second in nine", "edge-nodes --seed 3036"],
     ])("with the default settings, %s does no more harm than in safe mode", (_, round) =>
       expectPassed(`--compare default --shape ${round}`),
     );

@@ -113,14 +113,10 @@ class NetworkCheck {
       const state = this.#spared(this.#judge(attachment, others, view), others, view);
       states.push(state);
       loaded.push(...loadedNetworkOf(state, this.#results.get(state.subnet) ?? untested, others));
-      plans.push(
-        planFor(
-          attachment,
-          state,
-          others,
-          restIntervalOf(this.#attachments.filter(({ isOnlyForBgp }) => !isOnlyForBgp)),
-        ),
-      );
+      const everyMs = restIntervalOf(this.#attachments.filter(({ isOnlyForBgp }) => !isOnlyForBgp));
+      // Connections survive while a gateway answers now and then, which the rate at rest would miss.
+      const staysInDoubt = view.sparesConnections && this.#verdicts.get(state.subnet)?.isFaultPending;
+      plans.push({ ...planFor(attachment, state, others, everyMs), staysInDoubt });
     }
     this.#loaded = loaded;
     this.#decideAt = Math.min(...this.#verdicts.values().map(({ changesAt }) => changesAt));

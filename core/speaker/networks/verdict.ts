@@ -49,6 +49,11 @@ export class NetworkVerdict {
   /** The present fault does not end before this time. */
   #lastsUntil: SteadyMs = -Infinity;
 
+  /** Whether a new fault of this node counts as soon as it has lasted. */
+  get isFaultPending(): boolean {
+    return this.#pending?.kind === "fault" && !this.finding.fault;
+  }
+
   judge(evidence: Evidence, now: SteadyMs): void {
     this.hasWorked ||= evidence.own.link === "works";
     this.#hadGateway ||= evidence.own.gateway === "answers";

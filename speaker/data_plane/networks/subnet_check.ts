@@ -115,7 +115,8 @@ export class SubnetCheck {
     const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
     const neighbours = targets.map(({ neighbour }) => neighbour);
     this.result = { ...judgeLink(neighbours, this.result, isBusy), load };
-    this.isSteady = this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
+    this.isSteady =
+      !this.plan.staysInDoubt && this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
     const isSpared = ({ neighbour, askedAt }: Target): boolean =>
       this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
     const [first, ...others] = targets
