@@ -24,31 +24,10 @@ export function incidentsCommand(version: string): Command {
     .option("--namespace <name>", "Namespace of metallb-ts and its configuration", "metallb-system")
     .option("--json", "Print the result as JSON", false)
     .action(async (name: string | undefined, { kubeconfig, namespace, since, json }: Flags) => {
-      const { readCluster, readIncidents } = await import("#controller/mod.ts");
-      const { availabilityOf, incidentsOf, withPreventable } = await import("#core/incidents/mod.ts");
-      const { connectKubernetes, resources } = await import("#k8s/mod.ts");
       const { words } = await import("#server/mod.ts");
       const { incidentsText } = await import("./inspect/incidents_text.ts");
-      const connection = await connectKubernetes({ kubeconfig, namespace, userAgent: `metallb/${version}` });
-      const { record, now } = await readIncidents(connection);
-      const service = !name || name.includes("/") ? name : `default/${name}`;
-      const [inside = "", own = ""] = service?.split("/") ?? [];
-      // A misspelt name must not read as a Service without outages. A deleted one may still have some.
-      const object =
-        service &&
-        (await connection.client.get(resources.services, own, inside).catch((error: unknown) => {
-          if (!record.outages.some((outage) => outage.service === service)) throw error;
-        }));
-      const createdAt = object ? Date.parse(object.metadata.creationTimestamp ?? "") : service ? Infinity : 0;
-      const query = { service, since: now - since };
-      const found = incidentsOf(record, query);
-      // Only the advice needs the present, so the right to read the record is enough.
-      const options = { kubeconfig, namespace, version, loadBalancerClass: "", limitMs: 5_000 };
-      const reading = found.length > 0 ? await readCluster(options).catch(() => undefined) : undefined;
-      const past = {
-        incidents: found.map((incident) => withPreventable(incident, reading?.state)),
-        availability: availabilityOf(record, query, now, createdAt),
-      };
+      const { readPast } = await import("./inspect/read_past.ts");
+      const { past, now } = await readPast({ kubeconfig, namespace, version, sinceMs: since }, name);
       console.log(json ? jsonText(past) : incidentsText(past, now, words(languageOf(process.env))));
       process.exit();
     });

@@ -64,6 +64,7 @@ export const resources = {
   events: namespaced("v1", "events", "Event"),
   leases: namespaced("coordination.k8s.io/v1", "leases", "Lease"),
   deployments: namespaced("apps/v1", "deployments", "Deployment"),
+  statefulSets: namespaced("apps/v1", "statefulsets", "StatefulSet"),
   horizontalPodAutoscalers: namespaced(
     "autoscaling/v2",
     "horizontalpodautoscalers",

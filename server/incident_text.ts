@@ -2,7 +2,7 @@
 
 import { servicePhases } from "#core/cluster/mod.ts";
 import { isForecastCode, lengthOf } from "#core/incidents/mod.ts";
-import { isProblemCode } from "#core/problem/mod.ts";
+import { isProblemCode, rowOf } from "#core/problem/mod.ts";
 import { type Availability, grouped, type Incident, type OutageRow } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { forecastRemedy } from "./forecast_text.ts";
@@ -39,7 +39,7 @@ export interface IncidentSummary {
 
 export function incidentSummary(incident: Incident, now: WallMs, words: Words): IncidentSummary {
   const { t } = words;
-  const { moved = 0, movedMs } = incident.fault ?? {};
+  const { moved = 0, movedMs, addresses = [] } = incident.fault ?? {};
   const moves = movedMs
     ? t("incident.movedIn", { count: moved, length: words.elapsed(movedMs) })
     : t("incident.moved", { count: moved });
@@ -50,12 +50,17 @@ export function incidentSummary(incident: Incident, now: WallMs, words: Words): 
       ...groups.map((group) => outageHeadline(group, now, words)),
     ],
     details: [
-      ...(moved > 0 ? [moves] : []),
+      ...(moved > 0 ? [[moves, ...addressText(addresses, moved, words)].join(" ")] : []),
       ...loadDetails(incident, words),
       ...groups.flatMap((group) => outageDetails(group, words)),
       ...(incident.isUnobserved ? [t("incident.unobserved")] : []),
     ],
   };
+}
+
+function addressText(addresses: readonly string[], count: number, { t }: Words): string[] {
+  const more = count > addresses.length ? ` ${t("attention.more", { count: count - addresses.length })}` : "";
+  return addresses.length > 0 ? [t("incident.addresses", { count, names: addresses.join(", ") + more })] : [];
 }
 
 /** The rates and the busiest address of a full link, unless the details of an outage have them. */
@@ -109,7 +114,7 @@ function outageGroups(outages: readonly OutageRow[], now: WallMs, words: Words):
     (a, b) =>
       Number(a.isPartial ?? false) - Number(b.isPartial ?? false) || lengthOf(b, now) - lengthOf(a, now),
   );
-  const byCode = grouped(inOrder, (outage) => `${outage.isPartial} ${mainCause(outage, now).code}`);
+  const byCode = grouped(inOrder, (outage) => `${extentOf(outage, now)} ${mainCause(outage, now).code}`);
   return byCode.flatMap((same) => {
     const byText = grouped(same, (outage) => words.outageCause(mainCause(outage, now)));
     if (byText.length <= namedMax) return byText;
@@ -122,6 +127,16 @@ function outageGroups(outages: readonly OutageRow[], now: WallMs, words: Words):
   });
 }
 
+/** Nobody knows whether the clients of a Service are beyond a gateway that has failed, or whether a silent node has lost all its cards. */
+function extentOf(outage: OutageRow, now: WallMs): "unanswered" | "down" | "partly" | "someClients" {
+  if (outage.isBeforeFirstAnswer) return "unanswered";
+  if (!outage.isPartial) return "down";
+  const cause = mainCause(outage, now);
+  return rowOf(cause)?.effect === "some-clients" || cause.code === "failover.unconfirmed"
+    ? "someClients"
+    : "partly";
+}
+
 function outageHeadline(outages: OutageGroup, now: WallMs, words: Words): string {
   const { t } = words;
   const [longest] = outages;
@@ -129,7 +144,7 @@ function outageHeadline(outages: OutageGroup, now: WallMs, words: Words): string
   const count = services.length;
   const areAlike = outages.every((each) => lengthOf(longest, now) - lengthOf(each, now) < alikeWithinMs);
   const length = lengthText(longest, now, words);
-  return t(longest.isPartial ? "incident.partly" : "incident.down", {
+  return t(`incident.${extentOf(longest, now)}`, {
     count,
     services:
       count > inHeadlineMax
@@ -170,7 +185,10 @@ export function reportedCauses({ code, why, later = [], startedAt }: OutageRow, 
   const textOf = (cause: Cause): string =>
     cause.why && !hasPlaceholder(words.cause(cause.why)) ? words.cause(cause.why) : words.outageCause(cause);
   const addsNothing =
-    !why || code === "announce.no-endpoints" || textOf({ code, why }) === words.outageCause({ code, why });
+    !why ||
+    why.code === "announce.no-endpoints" ||
+    code.startsWith("failover") ||
+    textOf({ code, why }) === words.outageCause({ code, why });
   if (later.length === 0 && addsNothing) return [];
   return [
     words.t("incident.reported", { why: textOf({ code, why }) }),

@@ -1,7 +1,9 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import { isFinding, poolAround } from "#core/config/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { problemLink } from "#core/problem/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import type { ServiceExplanation } from "#core/report/mod.ts";
 import { bugsConcerning, serviceDetail, servicePage } from "#core/report/mod.ts";
 import { briefSummaryOf, egressText, explanationOf, serviceRemedy, type Words } from "#server/mod.ts";
@@ -31,15 +33,27 @@ export function explained(reading: Reading, subject: string, words: Wording): Ex
   const service = subject.includes("/") ? subject : `default/${subject}`;
   const found = explainService(reading, service, words);
   if (found) return { ...found, isFound: true };
-  const { type, loadBalancerClass: otherClass } = reading.state.allocations.view(service) ?? {};
-  if (type === "LoadBalancer" && otherClass !== undefined) {
-    const text = translate("otherClass", { service, class: otherClass });
-    return { text, data: { service, loadBalancerClass: otherClass }, isFound: true };
-  }
+  const view = reading.state.allocations.view(service);
+  if (view?.type === "LoadBalancer") return explainOtherClass(service, view, words);
   const [, name = ""] = service.split("/");
   const alike = servicesLike(reading, name).filter((one) => one.endsWith(`/${name}`));
   const hint = alike.length > 0 ? translate("otherNamespace", { found: alike.join(", ") }) : "";
   return notFound(translate("noService", { service, hint }));
+}
+
+function explainOtherClass(service: string, view: ServiceView, words: Wording): Explained {
+  const { loadBalancerClass, ingress, hasIrregularIngress } = view;
+  const params = { class: loadBalancerClass ?? "none" };
+  const why = reason("lint.unserved-class", params);
+  const unserved = [
+    ...words.details(why),
+    `${words.t("problems.remedy")}: ${words.remedy({ code: "lint.unserved-class", why })}`,
+  ];
+  const lines = [
+    words.translate("otherClass", { service, ...params }),
+    ...(ingress.length > 0 || hasIrregularIngress ? [] : unserved),
+  ];
+  return { text: lines.map(printable).join("\n"), data: { service, loadBalancerClass }, isFound: true };
 }
 
 /** The Services of this load balancer that have that name or address. */

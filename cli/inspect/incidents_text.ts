@@ -1,4 +1,3 @@
-import type { Availability, Incident } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   availabilityText,
@@ -9,13 +8,10 @@ import {
   type Words,
 } from "#server/mod.ts";
 import { printable } from "../layout.ts";
+import type { Past } from "./read_past.ts";
 
 /** The latest last, where a terminal shows it. */
-export function incidentsText(
-  { incidents, availability }: { incidents: readonly Incident[]; availability: Availability },
-  now: WallMs,
-  words: Words,
-): string {
+export function incidentsText({ incidents, availability }: Past, now: WallMs, words: Words): string {
   const { t } = words;
   const entries = incidents.toReversed().flatMap((incident) => {
     const { headlines, details } = incidentSummary(incident, now, words);

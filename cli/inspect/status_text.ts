@@ -11,6 +11,7 @@ import {
   needsAttention,
   type Overview,
   offNodes,
+  otherClassCount,
   overview,
   type PoolSummary,
   type Problem,
@@ -19,7 +20,7 @@ import {
   servicePage,
   speakerRows,
 } from "#core/report/mod.ts";
-import { downCount } from "#core/report/shapes/mod.ts";
+import { downCount, sessionCondition } from "#core/report/shapes/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { effectTexts, problemDetails, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
@@ -74,7 +75,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
     [translate("of", { namespace: connection.namespace })],
     problemLines("attention", alarms, { failures, namespace: connection.namespace }, words),
     safeModeLines(safeMode, translate),
-    [servicesHead(services, translate), ...checkLines(reading, services, words)],
+    [...servicesHead(services, otherClassCount(state), translate), ...checkLines(reading, services, words)],
     [
       ...poolLines(pools, translate),
       ...(reading.hasOldConfig ? [translate("oldConfig", { command: commandName() })] : []),
@@ -208,11 +209,21 @@ export function unknownLines(
   ];
 }
 
-function servicesHead(services: Overview["services"], translate: Translate): string {
-  const { total, pending, reachable } = services;
-  return total === 0
-    ? translate("noServices")
-    : translate("services", { total, reachable, down: downCount(services), pending });
+/** A Service that loses requests is not counted as reachable here, although the API counts it so. */
+function servicesHead(services: Overview["services"], ignored: number, translate: Translate): string[] {
+  const { total, pending, losing = 0 } = services;
+  const counts = {
+    total,
+    reachable: services.reachable - losing,
+    losing,
+    down: downCount(services),
+    pending,
+  };
+  if (total + ignored === 0) return [translate("noServices")];
+  return [
+    translate(losing > 0 ? "servicesLosing" : "services", counts),
+    ...(ignored > 0 ? [`  – ${translate("ignored", { count: ignored })}`] : []),
+  ];
 }
 
 /** Describes the delivery check of the reachable Services. Unchecked Services are no alarm, so they share one line for each reason. */
@@ -232,7 +243,6 @@ function checkLines(
   });
   return [
     ...(counts?.answers ? [`  ✓ ${translate("answering", { count: counts.answers })}`] : []),
-    ...(losing > 0 ? [`  ✗ ${translate("losing", { count: losing })}`] : []),
     ...(total > losing ? [`  – ${translate("unchecked", { count: total - losing })}`, ...reasons] : []),
     ...servicePhases.flatMap((phase) => {
       const { rows, total: count } = servicePage(state, { ...query, state: phase, pageSize: 3 });
@@ -280,7 +290,14 @@ function speakerLines({ state }: ClusterReading, translate: Translate): string[]
   };
   const rows = speakerRows(state)
     .toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)))
-    .map((row) => [row.node, row.pod, stateText(row), String(row.announcedLayer2), String(row.announcedBgp)]);
+    .map((row) => [
+      row.node,
+      row.pod,
+      stateText(row),
+      ...[row.announcedLayer2, row.announcedBgp].map((count) =>
+        row.condition === "unknown" ? "?" : String(count),
+      ),
+    ]);
   if (rows.length === 0) return [translate("noSpeakers")];
   return [translate("speakers"), ...tableLines(["node", "pod", "state", "layer2", "bgp"], rows, translate)];
 }
@@ -309,19 +326,21 @@ function readyText(
 }
 
 function sessionLines(sessions: readonly BgpSessionRow[], translate: Translate): string[] {
-  const { up = [], down = [] } = Object.groupBy(sessions, ({ state }) =>
-    state === "Established" ? "up" : "down",
-  );
-  const head = translate("sessions", { up: up.length, total: sessions.length });
+  const { up = [], down = [], unknown = [] } = Object.groupBy(sessions, sessionCondition);
+  const counts = { up: up.length, total: sessions.length, unknown: unknown.length };
+  const head = translate(unknown.length > 0 ? "sessionsUnknown" : "sessions", counts);
   const isExplained = down.every(({ lastError }) => lastError);
   const hint = isExplained ? [] : [`  ${translate("sessionErrors")}`];
-  const rows = [...down, ...up].map(({ node, peer, address, state, bfd = "-" }) => [
-    node,
-    peer,
-    address,
-    state === "Established" ? state : `✗ ${state}`,
-    bfd,
-  ]);
+  const rows = [...down, ...unknown, ...up].map((session) => {
+    const { node, peer, address, state, bfd = "-" } = session;
+    return [
+      node,
+      peer,
+      address,
+      { up: state, down: `✗ ${state}`, unknown: "?" }[sessionCondition(session)],
+      bfd,
+    ];
+  });
   return [head, ...tableLines(["node", "peer", "address", "state", "bfd"], rows, translate), ...hint];
 }
 

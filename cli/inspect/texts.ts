@@ -6,10 +6,12 @@ import { type Environment, languageOf, type Translate as TranslateOf, translator
 const english = {
   of: "MetalLB in namespace {namespace}",
   services: "Services of type LoadBalancer: {total}, reachable {reachable}, down {down}, waiting {pending}",
+  servicesLosing:
+    "Services of type LoadBalancer: {total}, reachable {reachable}, losing requests {losing}, down {down}, waiting {pending}",
+  ignored: "not counted, because they have another loadBalancerClass: {count}",
   answering: "answering: {count}",
   starting: "starting, without a ready Pod so far: {count} ({names})",
   paused: "paused: {count} ({names})",
-  losing: "losing requests: {count}",
   unchecked: "announced, not checked: {count}",
   moreProofs:
     "There are too many addresses to publish all results. The console has them, and explain --probe shows one.",
@@ -68,6 +70,7 @@ const english = {
   servedClass:
     'speakers serve another class of Services than this report shows. To see those, add --lb-class="{class}"',
   sessions: "BGP sessions: {up} of {total} established",
+  sessionsUnknown: "BGP sessions: {total}, established {up}, unknown {unknown}",
   sessionErrors: "The last error of each session is on the console's BGP page and in the speaker's log.",
   "column.peer": "peer",
   "column.address": "address",
@@ -83,7 +86,7 @@ const english = {
   nothing: "nothing",
   calm: "Nothing needs attention.",
   refused: "Could not be read, so parts of this report are missing",
-  otherClass: "Another load balancer handles Service {service}: its spec.loadBalancerClass is {class}.",
+  otherClass: "metallb-ts ignores Service {service}, because its spec.loadBalancerClass is {class}.",
   noService: "There is no Service {service} of type LoadBalancer{hint}",
   otherNamespace: ". Services with this name: {found}",
   notAnnounced: "Service {service} has {address} in spec.externalIPs, and it is not announced",
@@ -104,10 +107,12 @@ export type TextKey = keyof typeof english;
 const korean: Readonly<Record<TextKey, string>> = {
   of: "{namespace} 네임스페이스의 MetalLB",
   services: "LoadBalancer 타입 서비스: {total}, 연결 가능 {reachable}, 중단 {down}, 대기 {pending}",
+  servicesLosing:
+    "LoadBalancer 타입 서비스: {total}, 연결 가능 {reachable}, 일부 요청 실패 {losing}, 중단 {down}, 대기 {pending}",
+  ignored: "loadBalancerClass가 달라 집계하지 않음: {count}",
   answering: "응답함: {count}",
   starting: "시작 중, 아직 준비된 파드 없음: {count} ({names})",
   paused: "일시 중지: {count} ({names})",
-  losing: "일부 요청 실패: {count}",
   unchecked: "광고 중, 점검 안 됨: {count}",
   moreProofs:
     "주소가 많아 결과를 모두 게시하지 못했습니다. 전체 결과는 콘솔에서, 하나는 explain --probe로 볼 수 있습니다.",
@@ -165,6 +170,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   servedClass:
     '스피커가 이 보고와 다른 클래스의 서비스를 처리합니다. 그 서비스를 보려면 --lb-class="{class}" 옵션을 추가하세요',
   sessions: "BGP 세션: {total}개 중 {up}개 연결됨",
+  sessionsUnknown: "BGP 세션: {total}, 연결됨 {up}, 알 수 없음 {unknown}",
   sessionErrors: "각 세션의 마지막 오류는 콘솔의 BGP 페이지와 스피커 로그에서 볼 수 있습니다.",
   "column.peer": "피어",
   "column.address": "주소",
@@ -179,7 +185,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   nothing: "없음",
   calm: "문제가 없습니다.",
   refused: "읽을 수 없어 일부 내용이 빠졌습니다",
-  otherClass: "{service} 서비스는 다른 로드 밸런서가 처리합니다. spec.loadBalancerClass: {class}",
+  otherClass: "spec.loadBalancerClass 값이 {class}이므로 metallb-ts는 {service} 서비스를 무시합니다.",
   noService: "LoadBalancer 타입의 {service} 서비스가 없습니다{hint}",
   otherNamespace: ". 같은 이름: {found}",
   notAnnounced: "{service} 서비스의 spec.externalIPs에 {address} 주소가 있지만 광고되지 않습니다",

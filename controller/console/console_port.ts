@@ -1,4 +1,4 @@
-import type { Move } from "#core/cluster/mod.ts";
+import type { ClusterState, Move } from "#core/cluster/mod.ts";
 import { computedFor, isSafeMode } from "#core/cluster/mod.ts";
 import {
   availabilityOf,
@@ -101,22 +101,14 @@ export function consolePort(context: ControllerContext): ConsolePort {
     history: (query) =>
       features.call("history", (history) => history.query(query)) ?? lasting.history.query(query),
     incidents: (query) => ({
-      ...report.pageOf(incidentsOf(incidentRecord(context), query), query, (row) =>
+      ...report.pageOf(incidentsOf(incidentRecord(context), withCreation(state, query)), query, (row) =>
         withPreventable(row, state),
       ),
       storeError: features.call("incidents", ({ storeError }) => storeError),
     }),
     availability(query) {
-      const { service, namespaces } = query;
-      if (service === undefined) return availabilityOf(incidentRecord(context), query, clock.now());
-      const view = state.services.get(service)?.status && state.allocations.view(service);
-      const isShown = view && (namespaces?.includes(view.namespace) ?? true);
-      return availabilityOf(
-        incidentRecord(context),
-        query,
-        clock.now(),
-        isShown ? view.creationTimestampMs : Infinity,
-      );
+      const { createdAt = query.service === undefined ? undefined : Infinity } = withCreation(state, query);
+      return availabilityOf(incidentRecord(context), { ...query, createdAt }, clock.now());
     },
     recordWriter: (kind, name, username) =>
       features.call("history", ({ edits }) => edits.recordWriter(kind, name, username, "console")),
@@ -130,4 +122,12 @@ export function consolePort(context: ControllerContext): ConsolePort {
       return () => lasting.consoleListeners.delete(listener);
     },
   };
+}
+
+/** Adds when the queried Service was created, if it exists and the user may see it. */
+function withCreation<Query extends report.PastQuery>(state: ClusterState, query: Query): Query {
+  const { service = "", namespaces } = query;
+  const view = state.services.get(service)?.status && state.allocations.view(service);
+  const isShown = view && (namespaces?.includes(view.namespace) ?? true);
+  return isShown ? { ...query, createdAt: view.creationTimestampMs } : query;
 }

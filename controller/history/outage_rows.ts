@@ -11,7 +11,8 @@ const rowsMax = 1_000;
  */
 export function outageRows(outages: readonly Outage[]): Recorded[] {
   const groups = Map.groupBy(
-    outages.toSorted((a, b) => b.startedAt - a.startedAt),
+    // The history has a failover as a move.
+    outages.filter(({ isFailover }) => !isFailover).sort((a, b) => b.startedAt - a.startedAt),
     ({ startedAt, endedAt, isPartial, why }) =>
       JSON.stringify([Math.round(startedAt / 1_000), Math.round(endedAt / 1_000), isPartial, why]),
   );

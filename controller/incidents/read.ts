@@ -1,8 +1,7 @@
 import type { IncidentRecord } from "#core/incidents/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Connection, readLease, resources } from "#k8s/mod.ts";
+import { type Connection, hasLeader, readLease, resources } from "#k8s/mod.ts";
 import { leaseName } from "../leader/leadership.ts";
-import { isHeld } from "../reading/read_cluster.ts";
 import { decode, readStored } from "./stored.ts";
 
 /**
@@ -15,11 +14,11 @@ export async function readIncidents({
   serverClock,
 }: Connection): Promise<{ record: IncidentRecord; now: WallMs }> {
   const { text } = await readStored(client, namespace);
-  const lease = await client.get(resources.leases, leaseName, namespace).then(readLease, () => undefined);
+  const lease = await client.get(resources.leases, leaseName, namespace).catch(() => undefined);
   const now = Math.round((await serverClock()).now());
   const leader = lease && {
-    holder: lease.holder,
-    until: isHeld(lease, now) ? Infinity : Date.parse(lease.renewTime) || 0,
+    holder: readLease(lease).holder,
+    until: hasLeader(lease, now) ? Infinity : Date.parse(readLease(lease).renewTime) || 0,
   };
   return { record: decode(text, leader), now };
 }

@@ -20,6 +20,7 @@ import {
   dampedUntilMs,
   isDead,
   phaseOf,
+  podLosses,
   type SpeakerMember,
   type SpeakerState,
   speakerRefusals,
@@ -33,6 +34,7 @@ import {
   clusterOf,
   droppedBy,
   hasWorked,
+  isOfSilentNode,
   isWaitingInVain,
   proofOfAddress,
   refusingSpeakers,
@@ -75,6 +77,19 @@ const publishedSchema = v.object({
   overdue: v.optional(v.array(v.string())),
   /** Since when each starting Service has waited for its first ready Pod. */
   starting: v.optional(v.array(v.tuple([v.string(), v.number()]))),
+  /** How each Service without endpoints has lost the last one. */
+  podLosses: v.optional(v.array(v.tuple([v.string(), v.picklist(podLosses)]))),
+  knownFailures: v.optional(
+    v.array(
+      v.object({
+        service: v.string(),
+        address: v.string(),
+        port: v.number(),
+        cause: v.optional(v.literal("refused")),
+        node: v.string(),
+      }),
+    ),
+  ),
   livingNodes: v.optional(v.array(v.string())),
   staleRoutes: v.optional(
     v.array(
@@ -83,6 +98,7 @@ const publishedSchema = v.object({
         peers: v.array(v.string()),
         until: v.number(),
         isAbandoned: v.optional(v.literal(true)),
+        isHeld: v.optional(v.literal(true)),
       }),
     ),
   ),
@@ -139,9 +155,13 @@ export function publishedReports(state: ClusterState, by: string): string {
     apiAddress: listed(state.latest("apiAddress")?.findings),
     overdue: listed(overdue),
     starting: listed([...startingServices(state)]),
+    podLosses: listed([...servicesThatLostPods(state)]),
+    knownFailures: listed(state.knownFailures.list()),
     livingNodes: listed(state.latest("livingKubelets")?.nodes),
     staleRoutes: listed(
-      staleRoutes(state).filter(({ node }) => silent.has(node) || isDead(state.nodeVerdicts.get(node))),
+      staleRoutes(state).filter(
+        ({ node, isHeld }) => isHeld || silent.has(node) || isDead(state.nodeVerdicts.get(node)),
+      ),
     ),
     refusing: listed(refusingSpeakers(state)),
     fullController: state.latest("fullController")?.name,
@@ -234,6 +254,10 @@ const startingServices = byService((state, record) =>
   phaseOf(state, record) === "starting" ? record.startsAt : undefined,
 );
 
+const servicesThatLostPods = byService((state, record) =>
+  phaseOf(state, record) ? undefined : record.podLoss,
+);
+
 /** The Services with `metallb.io/probe`, and when that was last served. */
 const askedServices = byService((state, { key }) =>
   serviceAnnotations.probe.text(state.allocations.view(key) ?? {})
@@ -283,7 +307,8 @@ function summaryOf(
     // Failures are forgotten one by one, and only matter while the node is damped.
     facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },
     conflicts: report.conflicts
-      ?.toSorted((a, b) => Number(a.isProxy ?? false) - Number(b.isProxy ?? false))
+      ?.filter(({ mac }) => !isOfSilentNode(state, mac))
+      .toSorted((a, b) => Number(a.isProxy ?? false) - Number(b.isProxy ?? false))
       .slice(0, recordsMax)
       .map((conflict) => ({ ...conflict, lastAt: conflict.since })),
     addresses: report.addresses?.filter(isBlocked).slice(0, recordsMax),

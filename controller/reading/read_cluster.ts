@@ -1,11 +1,11 @@
 /** Builds the cluster state for commands such as `metallb status`, from what the API server has. */
 import type { ClusterState } from "#core/cluster/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
 import {
   type Connection,
   connectKubernetes,
   errorMessage,
   hasCode,
+  hasLeader,
   type KubeClient,
   type KubeObject,
   type Logger,
@@ -168,6 +168,8 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   if (published?.isMarking) loop.send({ type: "settingNotReady", heldBack: published.heldBack });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });
   loop.send({ type: "starting", services: published?.starting ?? [] });
+  loop.send({ type: "podLosses", services: published?.podLosses ?? [] });
+  loop.send({ type: "knownFailures", failures: published?.knownFailures ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
   return {
     isControllerDown,
@@ -186,17 +188,6 @@ function noteRefusal({ log }: Context, { plural }: ResourceType, error: unknown)
   });
 }
 
-/** The clocks of the API server and of the controller's node may differ. */
-const clockSkewMs = 15_000;
-
-/** Whether the leader Lease has a holder and has not expired. */
-export function isHeld(
-  { holder, renewTime, durationMs }: ReturnType<typeof readLease>,
-  now: WallMs,
-): boolean {
-  return holder !== "" && now < Date.parse(renewTime) + durationMs + clockSkewMs;
-}
-
 /** Reports count only while the controller that published them is known to run: by its Lease, or else by its Pod. */
 async function readLeader(
   context: Context,
@@ -210,7 +201,7 @@ async function readLeader(
   const leaseObject = await get(resources.leases, leaseName);
   const published = parsePublishedReports(own?.metadata.annotations?.[reportsAnnotation]);
   const lease = leaseObject && readLease(leaseObject);
-  const isLed = lease && isHeld(lease, clock.now());
+  const isLed = lease && hasLeader(leaseObject, clock.now());
   if (isLed && lease.publishError) return { publishError: lease.publishError, isControllerDown: false };
   // A Lease may be left from before a return to MetalLB, whose controller writes this object without reports.
   if (lease && !isLed) return { isControllerDown: published !== undefined || !own };

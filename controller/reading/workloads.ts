@@ -1,7 +1,7 @@
-/** Reads the Pods and Deployments that the forecast gives advice about, with the rights of the user. */
+/** Reads the Pods and workloads that the forecast gives advice about, or that explain missing endpoints, with the rights of the user. */
 import type { V1Deployment, V1Pod, V1PodSpec, V2HorizontalPodAutoscaler } from "@kubernetes/client-node";
-import type { Workload, WorkloadDeployment } from "#core/cluster/mod.ts";
-import { ownerOf, servicesOnOneNode } from "#core/report/mod.ts";
+import type { SelectorMatch, Workload, WorkloadDeployment } from "#core/cluster/mod.ts";
+import { ownerOf, selectorText, servicesOnOneNode, servicesWithoutEndpoints } from "#core/report/mod.ts";
 import {
   type Json,
   type KubeObject,
@@ -30,37 +30,58 @@ const addonKeys = [
 /** Lists objects in the namespace of one Service. The result is undefined if the request fails. */
 type List = (resource: ResourceType, options?: ListOptions) => Promise<KubeObject[] | undefined>;
 
+type Selector = Readonly<Record<string, string>>;
+
 /** Adds the workloads to the reading's state. A failed request is no error: the forecast then offers no command. */
 export async function readWorkloads(
   { state, connection }: ClusterReading,
   only?: readonly string[],
 ): Promise<void> {
   const signal = AbortSignal.timeout(timeoutMs);
-  const services = servicesOnOneNode(state).filter((service) => only?.includes(service) ?? true);
-  const byService: Record<string, Workload> = {};
-  await Promise.all(
-    services.slice(0, servicesMax).map(async (service) => {
+  const readEach = async <Found>(
+    all: readonly string[],
+    read: (list: List, selector: Selector) => Promise<Found | undefined>,
+  ): Promise<Record<string, Found>> => {
+    const services = all.filter((service) => only?.includes(service) ?? true).slice(0, servicesMax);
+    const entries = services.map(async (service) => {
       const { namespace, selector = {} } = state.allocations.view(service) ?? {};
       const list: List = (resource, options) =>
         connection.client.list(resource, { ...options, namespace, signal, mayLackPermission: true }).then(
           ({ items }) => items,
           () => undefined,
         );
-      const workload = await readWorkload(list, selector);
-      if (workload) byService[service] = workload;
-    }),
-  );
-  state.apply({ type: "workloads", byService }, state.now);
+      const found = selectorText(selector) === "" ? undefined : await read(list, selector);
+      return found ? [[service, found] as const] : [];
+    });
+    return Object.fromEntries((await Promise.all(entries)).flat());
+  };
+  const [byService, withoutEndpoints] = await Promise.all([
+    readEach(servicesOnOneNode(state), readWorkload),
+    readEach(servicesWithoutEndpoints(state), readMatch),
+  ]);
+  state.apply({ type: "workloads", byService, withoutEndpoints }, state.now);
 }
 
-async function readWorkload(
-  list: List,
-  selector: Readonly<Record<string, string>>,
-): Promise<Workload | undefined> {
-  const labelSelector = Object.entries(selector)
-    .map(([name, value]) => `${name}=${value}`)
-    .join();
-  if (labelSelector === "") return undefined;
+async function readMatch(list: List, selector: Selector): Promise<SelectorMatch | undefined> {
+  const pods = await list(resources.pods, { labelSelector: selectorText(selector), isCached: true });
+  if (!pods) return undefined;
+  if (pods.some(({ metadata }) => !metadata.deletionTimestamp)) return { hasPods: true };
+  for (const resource of [resources.deployments, resources.statefulSets]) {
+    const all: ObjectOf<V1Deployment>[] = (await list(resource, { isCached: true })) ?? [];
+    const found = all.find(({ spec }) => {
+      const labels = spec?.template.metadata?.labels ?? {};
+      return (
+        spec?.replicas === 0 && Object.entries(selector).every(([name, value]) => labels[name] === value)
+      );
+    });
+    if (found)
+      return { hasPods: false, scaledToZero: `${resource.kind.toLowerCase()}/${found.metadata.name}` };
+  }
+  return { hasPods: false };
+}
+
+async function readWorkload(list: List, selector: Selector): Promise<Workload | undefined> {
+  const labelSelector = selectorText(selector);
   const pods: ObjectOf<V1Pod>[] = (await list(resources.pods, { labelSelector, isCached: true })) ?? [];
   if (pods.length === 0) return undefined;
   if (pods.some(({ spec }) => hasStorage(spec))) return { hasStorage: true };

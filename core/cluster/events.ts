@@ -5,11 +5,13 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
+import type { KnownFailure } from "./known_failures.ts";
+import type { PodLoss } from "./lost_pods.ts";
 import type { LoggedFault, OwnPod, PodRefusal } from "./own_pods.ts";
 import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
 import type { ReportEvent, SpeakerRefusal } from "./speaker_reports.ts";
 import type { StaleRoutes } from "./types.ts";
-import type { Workload } from "./workload.ts";
+import type { SelectorMatch, Workload } from "./workload.ts";
 
 /** Everything that can change a `ClusterState`. An absent object was deleted. Services are named `namespace/name`. */
 export type ClusterEvent =
@@ -31,6 +33,8 @@ export type ClusterEvent =
   | { readonly type: "overdue"; readonly services: readonly string[] }
   /** Since when each of these Services has waited for its first ready Pod, as the leader has published it. */
   | { readonly type: "starting"; readonly services: readonly (readonly [string, number])[] }
+  /** How each of these Services has lost its last endpoint, as the leader has published it. */
+  | { readonly type: "podLosses"; readonly services: readonly (readonly [string, PodLoss])[] }
   | { readonly type: "node"; readonly name: string; readonly view?: NodeView }
   | { readonly type: "namespace"; readonly name: string; readonly labels?: Readonly<Record<string, string>> }
   | { readonly type: "configuration"; readonly configuration: ValidatedConfiguration }
@@ -94,7 +98,13 @@ export type LatestEvent =
   /** Whether the ConfigMap that turns on safe mode exists, and when it was created. No event is sent without the right to read it. */
   | { readonly type: "safeMode"; readonly isOn: boolean; readonly since?: Instant }
   /** The workloads by Service. Only the command line sends this, because the controller may not read them. */
-  | { readonly type: "workloads"; readonly byService: Readonly<Record<string, Workload>> }
+  | {
+      readonly type: "workloads";
+      readonly byService: Readonly<Record<string, Workload>>;
+      readonly withoutEndpoints: Readonly<Record<string, SelectorMatch>>;
+    }
+  /** The failures that the leader remembers, although no speaker lists them now. */
+  | { readonly type: "knownFailures"; readonly failures: readonly KnownFailure[] }
   | { readonly type: "contact"; readonly contact: ApiStatus };
 
 /** What a controller has stopped or skipped because of a bug. */

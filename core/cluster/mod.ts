@@ -12,6 +12,7 @@ export { type FaultEvidence, isSameEvidence, movesAddress, subnetOf, type Takeov
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { packedEntry, RecentHistory } from "./history_entries.ts";
+export { podLosses } from "./lost_pods.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export * from "./networks.ts";
 export { busierRate, type NodeRates } from "./node_rates.ts";
@@ -104,4 +105,4 @@ export {
   type StaleRoutes,
   withdrawnMs,
 } from "./types.ts";
-export type { Workload, WorkloadDeployment } from "./workload.ts";
+export type { SelectorMatch, Workload, WorkloadDeployment } from "./workload.ts";

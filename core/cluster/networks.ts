@@ -67,7 +67,7 @@ export function faultyNetworkOf(
 }
 
 export function isInNetwork(
-  { subnet }: Pick<NetworkState, "subnet">,
+  { subnet }: { readonly subnet: string },
   address: IpAddress | undefined,
 ): boolean {
   const prefix = parsePrefix(subnet);
@@ -99,6 +99,11 @@ export function isOverloaded({ facts }: WithNetworks): boolean {
   return (facts?.networks ?? []).some(
     ({ link, loadFault }) => loadFault === "packet-loss" && link !== "works",
   );
+}
+
+/** Whether one of the node's cards is known to lose packets, whether or not that has moved its addresses. */
+export function hasLossyCard({ facts }: WithNetworks): boolean {
+  return (facts?.networks ?? []).some(({ fault, sparedFault }) => (fault ?? sparedFault) === "packet-loss");
 }
 
 interface WithNetworks {

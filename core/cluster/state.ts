@@ -25,9 +25,11 @@ import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
+import { KnownFailures } from "./known_failures.ts";
+import { type PodHistory, podLossAfter } from "./lost_pods.ts";
 import { Moments } from "./moments.ts";
 import { KnownNetwork } from "./network_addresses.ts";
-import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
+import { isDead, judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import { peersOf } from "./nodes.ts";
 import type { OwnPod } from "./own_pods.ts";
 import { nextStart, startMaxMs } from "./phases.ts";
@@ -35,7 +37,7 @@ import { activeNodes } from "./quorum.ts";
 import { dnsServices, servingNodes } from "./services.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { allocationStep, ServiceSkips } from "./skipped_services.ts";
-import { type ReportEvent, SpeakerReports } from "./speaker_reports.ts";
+import { type ReportEvent, reportOf, SpeakerReports } from "./speaker_reports.ts";
 import { restartTimeSeconds } from "./types.ts";
 import { WorkingSessions } from "./working_sessions.ts";
 
@@ -45,7 +47,7 @@ import { WorkingSessions } from "./working_sessions.ts";
 export type ServiceStatus = "pending" | "unannounced" | "partial" | "announced";
 
 /** What is known about a Service besides its object and its allocation decision, which `ClusterState.allocations` has. */
-export interface ServiceRecord {
+export interface ServiceRecord extends PodHistory {
   readonly key: string;
   endpoints: readonly EndpointView[];
   endpointsReady: number;
@@ -107,6 +109,10 @@ export const graceMs = {
   staleRoutes: (restartTimeSeconds + 5) * 1_000,
   /** A program that runs removes its finalizer from a deleted Service within this time. */
   deletion: 10_000,
+  /** Another load balancer gives a Service of its class an address within this time. */
+  otherClass: 10_000,
+  /** The first Pod of a new Service usually has its address after this time. */
+  firstPod: 20_000,
   /** After this time nothing is "about to" be announced any more. */
   passing: 15_000,
   /** The speakers enter safe mode within 10 s, and the leader has published their reports after this time. */
@@ -165,6 +171,8 @@ export class ClusterState {
   readonly nodeVerdicts: Table<NodeVerdict>;
   /** A prediction shares this history with the real state. */
   readonly workingSessions: WorkingSessions;
+  /** A prediction shares it with the real state. */
+  readonly knownFailures: KnownFailures;
   readonly skipped: ServiceSkips;
   /** The nodes that a prediction assumes to have failed. */
   readonly failedNodes = new Set<string>();
@@ -209,6 +217,7 @@ export class ClusterState {
     this.#network = basis ? basis.#network : new KnownNetwork();
     this.nodeVerdicts = basis?.nodeVerdicts ?? new Table();
     this.workingSessions = basis?.workingSessions ?? new WorkingSessions();
+    this.knownFailures = basis?.knownFailures ?? new KnownFailures();
     this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
     const loadBalancerClass = options.loadBalancerClass || undefined;
     // A prediction shows how things end.
@@ -436,6 +445,9 @@ export class ClusterState {
       case "starting":
         for (const [service, at] of event.services) this.#record(service).startsAt ??= at;
         return { services: event.services.map(([service]) => service) };
+      case "podLosses":
+        for (const [service, loss] of event.services) this.#record(service).podLoss = loss;
+        return { services: event.services.map(([service]) => service) };
       case "overdue":
         return this.#storeOverdue(event.services.flatMap((service) => this.services.get(service) ?? []));
       case "tick": {
@@ -468,7 +480,10 @@ export class ClusterState {
       this.endpointHistory.changed(service, record.endpoints, endpoints);
     if (ready === 0 && record.endpointsReady > 0) record.lastNodes = [...servingNodes(record.endpoints)];
     else if (ready > 0 && record.lastNodes) record.lastNodes = undefined;
-    Object.assign(record, { endpoints, endpointsReady: ready, pods, ports });
+    if (!this.basis && !isEqual([record.endpointsReady, record.pods], [ready, pods]))
+      this.knownFailures.forget(service);
+    const podLoss = podLossAfter(record, endpoints, this.now.wallMs);
+    Object.assign(record, { endpoints, endpointsReady: ready, pods, ports, podLoss });
   }
 
   #storeOverdue(records: readonly ServiceRecord[]): Stored {
@@ -482,6 +497,7 @@ export class ClusterState {
     const previous = allocations.view(service);
     if (view?.deletedAtMs !== undefined && previous?.deletedAtMs === undefined)
       this.#tickAfter(graceMs.deletion);
+    if (view && !this.basis) this.#followSpec(service, previous, view);
     // The addresses of any Service count as used in their pool.
     const usedBy = (each: ServiceView | undefined): unknown => [each?.ingress ?? none, each?.externalIPs];
     if (!isEqual(usedBy(view), usedBy(previous))) this.#index.changed();
@@ -511,10 +527,23 @@ export class ClusterState {
     };
   }
 
+  #followSpec(service: string, previous: ServiceView | undefined, view: ServiceView): void {
+    const isOfOtherClass = (view.loadBalancerClass ?? "") !== this.options.loadBalancerClass;
+    if (!previous && isOfOtherClass && view.type === "LoadBalancer") this.#tickAfter(graceMs.otherClass);
+    // After a gap in the watch, a Service that was deleted and created again looks like a change.
+    if (previous && previous.uid !== view.uid)
+      Object.assign(this.#record(service), { ownSince: this.now.wallMs, startsAt: view.creationTimestampMs });
+    const isSelectorChanged = previous && !isEqual(previous.selector, view.selector);
+    if (isSelectorChanged || !previous) this.#record(service).podLoss = undefined;
+    if (isSelectorChanged) this.#record(service).selectorChangedAt = this.now.wallMs;
+    if (isSelectorChanged || !isEqual(previous?.ports, view.ports)) this.knownFailures.forget(service);
+  }
+
   #storeReport(event: ReportEvent): Stored {
     const { speakers, contested, now } = this;
     const known = speakers.get(event.pod);
     const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
+    const failing = this.knownFailures.observe(reportOf(known), reportOf(speakers.get(event.pod)));
     if (areFactsChanged) this.#judgeNodes();
     if (event.type === "speakerState") this.#observeSessions(event.state);
     if (event.type === "speakerState" && !this.basis) this.#network.setReport(event.state, now.steadyMs);
@@ -535,7 +564,7 @@ export class ClusterState {
     }
     const holders = [...addresses].flatMap((address) => [...this.groups.holdersOf(address)]);
     const unknown = known?.refusal && !speakers.get(event.pod)?.refusal ? this.#restartUnannounced() : [];
-    return { services: [...services, ...holders, ...unknown], areFactsChanged };
+    return { services: [...services, ...holders, ...unknown, ...failing], areFactsChanged };
   }
 
   /** A speaker that refused to report may have announced these Services, so that time must not count as an outage. */
@@ -557,7 +586,15 @@ export class ClusterState {
     const withPod = new Set(speakers.all().map(({ node }) => node));
     const before = options.isSnapshot ? new Table<NodeVerdict>() : nodeVerdicts;
     const [reports, refusing] = [speakers.announcers.states(), speakers.refusingNodes()];
+    const living = speakers.all().filter(({ node }) => !isDead(nodeVerdicts.get(node)));
     nodeVerdicts.replace(judgeNodes(before, reports, withPod, activeNodes(this).size, now.wallMs, refusing));
+    // Routers keep the routes of a node that has died until their hold timers expire.
+    for (const { node, state: last } of living) {
+      const verdict = nodeVerdicts.get(node);
+      if (!verdict || !isDead(verdict)) continue;
+      for (const { holdTimeMs = 0 } of last?.sessions ?? none)
+        this.#tickAfter(Math.max(0, verdict.since + holdTimeMs - now.wallMs));
+    }
   }
 
   /** Brings the Service's record up to date, and adds all Services that this concerns to `changed`. */
@@ -575,6 +612,7 @@ export class ClusterState {
     }
     if (status || record.status || dnsServices.includes(key)) this.#index.changed();
     if (status) this.#followStart(record);
+    if (!this.basis) this.knownFailures.review(key, addresses, this.speakers.announcers);
     if (status !== record.status) {
       this.ownServices.put(key, status && record);
       if (record.status) {
@@ -614,8 +652,10 @@ export class ClusterState {
     record.startsAt = options.isSnapshot && at !== Infinity && at !== before ? undefined : at;
     // The Service has stopped starting or pausing, so its announcement is due only from now on.
     if (before !== undefined && at === undefined) this.#beginGrace(record);
-    const leftMs = (record.startsAt ?? Infinity) + startMaxMs - now.wallMs;
-    if (at !== before && leftMs > 0 && leftMs < Infinity) this.#tickAfter(leftMs);
+    for (const limitMs of at === before ? none : [graceMs.firstPod, startMaxMs]) {
+      const leftMs = (record.startsAt ?? Infinity) + limitMs - now.wallMs;
+      if (leftMs > 0 && leftMs < Infinity) this.#tickAfter(leftMs);
+    }
   }
 
   #statusOf({ service, addresses, external }: Decision): ServiceStatus | undefined {

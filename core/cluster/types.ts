@@ -180,4 +180,6 @@ export interface StaleRoutes {
   readonly until: WallMs;
   /** The speaker was killed together with its kubelet, so no successor starts. */
   readonly isAbandoned?: true;
+  /** No speaker restarts. The node has died, and the routers wait for their hold timers. */
+  readonly isHeld?: true;
 }

@@ -6,6 +6,14 @@ export interface Workload {
   readonly deployment?: WorkloadDeployment;
 }
 
+/** What the selector of a Service without endpoints matches. */
+export interface SelectorMatch {
+  /** Some Pods exist, but have no address yet. */
+  readonly hasPods: boolean;
+  /** A workload whose Pods would match, and that has no replicas, such as `deployment/web`. */
+  readonly scaledToZero?: string;
+}
+
 export interface WorkloadDeployment {
   readonly name: string;
   readonly replicas: number;

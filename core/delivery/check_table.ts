@@ -300,7 +300,7 @@ export class CheckTable {
   }
 
   *#attempt(target: CheckTarget, plan: CheckPlan, wanted: Depth | undefined, now: SteadyMs): CheckAttempt {
-    if (plan === "no-sender" && isFailing(target)) return { result: "unknown" };
+    if (plan === "no-sender" && (isFailing(target) || target.state === "down")) return { result: "unknown" };
     if (typeof plan === "string") return { result: "unconfirmed", why: plan };
     const { last } = this.#siblingsOf(target).find((each) => each.path === "node" && isPassing(each)) ?? {};
     const port = last?.usesNodePort ? undefined : last?.port;

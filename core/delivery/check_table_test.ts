@@ -453,6 +453,32 @@ describe("nothing fails in an hour", () => {
 
 describe("a Service that has never answered", () => {
   const web = { service: "web", address: "192.0.2.1", port: 80 };
+  const toOwnPod = { address: "192.0.2.1", port: 80, from: "web", macs: [], isOwn: true };
+  const behindPolicy =
+    (ofPod: Reply): Network =>
+    ({ destination }) =>
+      destination.isOwn ? ofPod : "refused";
+
+  test.each<[string, Partial<ServiceCheck>, Network, Network, string]>([
+    ["stays down while resets come", {}, () => "closed", () => "refused", "unanswered"],
+    ["is not checked once the resets have stopped", {}, () => "closed", () => undefined, "unchecked"],
+    [
+      "is not checked once its own Pod answers",
+      { toOwnPod },
+      behindPolicy("closed"),
+      behindPolicy("answered"),
+      "unchecked",
+    ],
+  ])("and whose port was closed %s", (_, more, before, after, list) => {
+    const node = new Node([checkOf("web", more)]);
+    node.network = before;
+    node.run(60_000);
+    expect(node.state.unanswered).toMatchObject([web]);
+    node.network = after;
+    node.run(60_000);
+    expect(node.state[list]).toMatchObject([web]);
+  });
+
   test.each<[string, Partial<ServiceCheck>, Network, object]>([
     ["is not checked", {}, () => undefined, { unchecked: [web], unanswered: [] }],
     ["is down if its Pods refuse", {}, () => "closed", { unanswered: [web] }],

@@ -78,7 +78,7 @@ export function* nodeAttempt(check: ServiceCheck, start: AttemptStart): CheckAtt
     if (!found && !usesNodePort && check.checkers.some(({ nodePort }) => nodePort))
       found = yield* checkPort(check, { ...port, usesNodePort: true }, from);
     if (found?.result !== "silent") return found ?? { result: "unknown" };
-    silent.push(found);
+    silent.push(found.refusal === "rejected" ? yield* confirmClosed(check, port.port, found) : found);
   }
   const [first] = silent;
   assert(first, "a check has at least one port");
@@ -86,6 +86,14 @@ export function* nodeAttempt(check: ServiceCheck, start: AttemptStart): CheckAtt
   return (
     silent.find(({ nodePort }) => nodePort) ?? silent.find(({ refusal }) => refusal !== "closed") ?? allClosed
   );
+}
+
+/** A reset that has come through a router may be a network policy's. If this node's own Pod refuses too, the port is closed. */
+function* confirmClosed({ toOwnPod }: ServiceCheck, port: number, found: CheckResult): CheckAttempt {
+  if (!toOwnPod) return found;
+  const [counts] = yield [ownPart(toOwnPod, port, sourcePortCount)];
+  if (counts?.refused === sourcePortCount) return { ...found, refusal: "closed" };
+  return counts?.answered || counts?.elsewhere ? { ...found, isOpenHere: true } : found;
 }
 
 /**

@@ -205,7 +205,7 @@ export function advance(target: CheckTarget, found: CheckResult, now: SteadyMs):
 }
 
 function resultOf(
-  { path, state, pods, passedAt, changedAt, since, servesClients }: CheckTarget,
+  { path, state, pods, passedAt, changedAt, since, servesClients, last }: CheckTarget,
   found: CheckResult,
   now: SteadyMs,
 ): CheckResult["result"] {
@@ -216,8 +216,13 @@ function resultOf(
   if (path !== "node") return found.result;
   const isDropped = found.result === "fails" || (found.result === "silent" && found.refusal !== "closed");
   if (servesClients && isDropped) return "unconfirmed";
-  if (found.result === "silent")
-    return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unconfirmed";
+  // Neither one lost reset nor one that may be a network policy's shows that a closed port has opened.
+  const isStillRefused = !found.isOwn && !found.isOpenHere && (found.refusal ?? last?.refusal) !== undefined;
+  const isStillDown = (state === "stopping" || state === "down") && changedAt <= since && isStillRefused;
+  if (found.result === "silent") {
+    const isFault = passedAt > -Infinity || found.nodePort || found.refusal === "closed" || isStillDown;
+    return isFault ? "silent" : "unconfirmed";
+  }
   const isDoubtful = (pods === "all-here" || pods === "all-on-checker") && passedAt <= changedAt;
   return found.result === "fails" && !isFailing({ state }) && isDoubtful ? "unconfirmed" : found.result;
 }

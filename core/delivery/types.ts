@@ -106,6 +106,8 @@ export interface ServiceCheck {
   readonly podNodes: readonly string[];
   /** The destination for SYNs from this node itself. It is set if this is the only node, or has some of the Pods. */
   readonly own?: Destination;
+  /** The same destination, if a burst of SYNs reaches a Pod on this node. No network policy rejects those. */
+  readonly toOwnPod?: Destination;
   /** The paths from the checking nodes to this node. The list is empty if this is the only node. */
   readonly checkers: readonly Path[];
   /** The paths from this node to the comparison nodes. */
@@ -159,6 +161,8 @@ export interface CheckResult {
   readonly nodePort?: number;
   /** Set if resets came back. "closed" means that they came from the Pods, and for every port of the Service. */
   readonly refusal?: "closed" | "rejected";
+  /** Set if the resets are a network policy's, because a Pod on this node answers the node itself. */
+  readonly isOpenHere?: true;
   /** The loss in the last bursts. `apart` lists the nodes with Pods that this node could not reach. */
   readonly loss?: { readonly lost: number; readonly sent: number; readonly apart: readonly string[] };
   readonly failure?: Omit<DeliveryFailure, "service" | "serviceAddress">;

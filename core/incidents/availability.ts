@@ -6,6 +6,7 @@ import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Availability, PastQuery } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { cachedBySelection } from "./incidents.ts";
+import { recordedFromMs } from "./planned.ts";
 import { type IncidentRecord, mayHideOutages, type PlannedSpan } from "./record.ts";
 import type { Span } from "./spans.ts";
 
@@ -13,13 +14,21 @@ import type { Span } from "./spans.ts";
 const states = ["down", "partly", ...servicePhases, "unknown", "up"] as const;
 type State = (typeof states)[number];
 
+/** Kubernetes rounds the time of a Service's creation down to seconds, and the observer sees its start a second later. */
+const unrecordedStartMs = recordedFromMs + 2_000;
+
 const plannedByName = new WeakMap<readonly PlannedSpan[], Map<string, PlannedSpan[]>>();
 
-function plannedFor(all: readonly PlannedSpan[], { service, namespaces }: PastQuery): PlannedSpan[] {
+function plannedFor(
+  all: readonly PlannedSpan[],
+  { service, namespaces, createdAt = 0 }: PastQuery,
+): PlannedSpan[] {
   if (service === undefined || namespaces?.includes(namespaceOf(service)) === false) return [];
-  return (
-    plannedByName.getOrInsertComputed(all, () => Map.groupBy(all, ({ name }) => name)).get(service) ?? []
-  );
+  const own =
+    plannedByName.getOrInsertComputed(all, () => Map.groupBy(all, ({ name }) => name)).get(service) ?? [];
+  return own
+    .filter(({ endedAt }) => endedAt > createdAt)
+    .map((span) => ({ ...span, startedAt: Math.max(span.startedAt, createdAt) }));
 }
 
 /** The times at which the state of the queried Services changes, the earliest first. */
@@ -30,9 +39,10 @@ const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned =
     service === undefined
       ? (namespaces?.includes(name) ?? !name.includes("/"))
       : name === service || name === namespaceOf(service);
+  const counted = outages.filter(({ isBeforeFirstAnswer }) => !isBeforeFirstAnswer);
   const spans: Record<State, readonly Span[]> = {
-    down: outages.filter(({ isPartial }) => !isPartial),
-    partly: outages.filter(({ isPartial }) => isPartial),
+    down: counted.filter(({ isPartial }) => !isPartial),
+    partly: counted.filter(({ isPartial }) => isPartial),
     starting,
     paused,
     unknown: [
@@ -64,14 +74,10 @@ const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned =
 
 /**
  * Divides the time from `query.since`, or from the start of the record, until now into periods without gaps, and sums them by
- * state. Before `createdAt`, the Service's creation, it never counts as up.
+ * state. The time before a Service's creation does not count, and neither does a start that is too short to be recorded.
  */
-export function availabilityOf(
-  record: IncidentRecord,
-  query: PastQuery,
-  now: WallMs,
-  createdAt: WallMs = 0,
-): Availability {
+export function availabilityOf(record: IncidentRecord, query: PastQuery, now: WallMs): Availability {
+  const countsFrom = query.createdAt === undefined ? 0 : query.createdAt + unrecordedStartMs;
   const changes = changesOf(record, query);
   const firstAt = Math.min(changes[1]?.at ?? Infinity, ...record.observed.map(({ startedAt }) => startedAt));
   const since = firstAt < now ? Math.max(query.since, firstAt) : query.since;
@@ -90,9 +96,8 @@ export function availabilityOf(
   const recent = changes.slice(changes.findLastIndex(({ at }) => at <= since));
   for (const [index, { at, state }] of recent.entries()) {
     const [from, to] = [Math.max(since, at), Math.min(now, recent[index + 1]?.at ?? now)];
-    // A Service that was deleted and created again keeps its earlier outages.
-    add(from, Math.min(to, createdAt), state === "down" || state === "partly" ? state : "absent");
-    add(Math.max(from, createdAt), to, state);
+    add(from, Math.min(to, countsFrom), state === "up" || state === "unknown" ? "absent" : state);
+    add(Math.max(from, countsFrom), to, state);
   }
   return found;
 }
@@ -109,13 +114,9 @@ export function upSharesOf(
   );
   return new Map(
     services.values().map((service) => {
-      const { upMs, partlyMs, downMs } = availabilityOf(
-        record,
-        { service, since },
-        now,
-        allocations.view(service)?.creationTimestampMs,
-      );
-      return [service, upMs / (upMs + partlyMs + downMs || 1)];
+      const createdAt = allocations.view(service)?.creationTimestampMs;
+      const { upMs, partlyMs, downMs } = availabilityOf(record, { service, since, createdAt }, now);
+      return [service, downMs + partlyMs === 0 ? 1 : upMs / (upMs + partlyMs + downMs)];
     }),
   );
 }

@@ -82,12 +82,8 @@ class Site {
 
   periods(name: string) {
     const service = `default/${name}`;
-    const { periods } = availabilityOf(
-      this.observer.record,
-      { service, since: 0 },
-      this.now,
-      this.state.allocations.view(service).creationTimestampMs,
-    );
+    const createdAt = this.state.allocations.view(service).creationTimestampMs;
+    const { periods } = availabilityOf(this.observer.record, { service, since: 0, createdAt }, this.now);
     return periods
       .filter(({ from, to }) => to - from > 5_000)
       .map(({ phase, state }) => phase ?? state)
@@ -104,8 +100,9 @@ class Site {
 }
 
 test("a first start is no outage, but a loss of the Pods just after it is", () => {
-  const site = new Site().pods("blog", []).pass(20);
+  const site = new Site().pods("blog", []).pass(15);
   expect(site.said("blog")).toBe("starting");
+  expect(site.pass(10).said("blog")).toBe("starting,service.starts-without-pods");
   // The speaker first probes the address.
   site.observer.observe(site.pods("blog", nodes).state, site.now);
   expect(site.pass(20).incidents()).toEqual([]);
@@ -113,10 +110,18 @@ test("a first start is no outage, but a loss of the Pods just after it is", () =
   expect(site.periods("blog")).toBe("absent,starting,up,down");
 });
 
-test("a start that lasts becomes a problem", () => {
+test("a start that lasts becomes a problem, but counts neither as up nor as down", () => {
   const site = new Site().pods("blog", []).pass(320);
   expect(site.said("blog")).toBe("down,announce.no-endpoints");
-  expect(site.periods("blog")).toBe("absent,starting,down");
+  expect(site.periods("blog")).toBe("absent,starting");
+  expect(site.incidents()).toMatchObject([{ outages: [{ isBeforeFirstAnswer: true }] }]);
+});
+
+test("a Service that waits for its first address has no outage", () => {
+  const site = new Site()
+    .pods("blog", nodes, { annotations: { "metallb.io/address-pool": "other" } })
+    .pass(60);
+  expect([site.periods("blog"), site.incidents()]).toEqual(["absent,starting", []]);
 });
 
 test("a marked Service pauses and starts again, but its Pods may not fail", () => {
@@ -133,10 +138,13 @@ test("a marked Service pauses and starts again, but its Pods may not fail", () =
   expect(site.pods("game", []).pass(20).periods("game")).toBe("absent,up,paused,starting,up,down,paused");
 });
 
-test("a Service is not up while it does not exist", () => {
+test("a new Service does not inherit the past of a deleted one", () => {
   const site = new Site().pods("web", nodes).pass(20).pods("web", []).pass(20).pods("web", nodes).pass(20);
   site.cluster.send({ type: "service", service: "default/web" });
-  expect(site.pass(30).pods("web", nodes).pass(20).periods("web")).toBe("absent,down,absent,up");
+  expect(site.pass(30).pods("web", nodes).pass(20).periods("web")).toBe("absent,up");
+  const { creationTimestampMs: createdAt } = site.state.allocations.view("default/web");
+  expect(incidentsOf(site.observer.record, { since: 0, service: "default/web", createdAt })).toEqual([]);
+  expect(site.incidents()).toHaveLength(1);
 });
 
 test("a drain that takes the last Pods is one incident, also with the reboot that follows", () => {
@@ -243,5 +251,51 @@ test("a full link is one incident, with a partial outage for as long as it lasts
       fault: { nodes: ["node1"], why: { code: "network.overloaded", params }, ...span },
       outages: [{ service: "default/web", isPartial: true, code: "network.overloaded", ...span }],
     },
+  ]);
+});
+
+const refusing = {
+  unanswered: [{ service: "default/web", address: "192.0.2.0", port: 80, cause: "refused" }],
+};
+const checked = (result: string) => [
+  { service: "default/web", address: "192.0.2.0", result, isOnLink: true, since: 0 },
+];
+
+test("a closed port stays one outage while a restarted speaker has no result, and ends with an answer", () => {
+  const site = new Site().pods("web", nodes).pass(60);
+  Object.assign(site.reports.node1, { delivery: refusing, proofs: checked("closed") });
+  site.pass(30);
+  Object.assign(site.reports.node1, { delivery: { unanswered: [] }, proofs: [], startedAt: site.now });
+  expect(site.pass(120).said("web")).toBe("down,delivery.refused");
+  expect(site.incidents()).toMatchObject([{ endedAt: undefined, outages: [{ code: "delivery.refused" }] }]);
+  site.reports.node1.proofs = checked("answers");
+  expect(site.pass(30).periods("web")).toBe("absent,up,down,up");
+});
+
+test("a failover is an outage of the Services whose addresses have moved, and the incident names them", () => {
+  const site = new Site().pods("web", ["node3"]).pods("other", ["node3"]).pass(60);
+  const at = site.now + 1_800;
+  const move = { kind: "moved", from: "node2", to: "node1", startedAt: at, at, tookMs: 1_800, count: 1 };
+  site.reports.node1.history = [
+    { ...move, addresses: ["192.0.2.0"], protocol: "layer2", why: { code: "move.node-lost" } },
+  ];
+  const outage = { service: "default/web", code: "failover", startedAt: site.now, endedAt: at };
+  expect(site.reboot("node2").incidents()).toMatchObject([
+    { fault: { addresses: ["192.0.2.0"] }, outages: [outage] },
+  ]);
+});
+
+test("a wrong port has an incident of its own during a node's fault", () => {
+  const site = new Site().pods("web", nodes).pass(60);
+  for (const node of ["node1", "node3"])
+    site.reports[node].absences = [{ node: "node2", isNodeDead: true, startedAt: site.now }];
+  Object.assign(site.pass(20).reports.node1, { delivery: refusing, proofs: checked("closed") });
+  const summaries = site
+    .pass(30)
+    .incidents()
+    .map(({ fault, outages }) => [fault?.nodes, outages.length]);
+  expect(summaries).toEqual([
+    [undefined, 1],
+    [["node2"], 0],
   ]);
 });

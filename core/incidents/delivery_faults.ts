@@ -2,7 +2,7 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { detectedProblems, failingNodes } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { reportsArriveWithinMs, withMoves } from "./node_faults.ts";
+import { withMoves } from "./node_faults.ts";
 import { type Fault, placeOf } from "./record.ts";
 
 const ongoing = { kind: "not-delivering", endedAt: Infinity } as const;
@@ -17,7 +17,6 @@ export function deliveryFaults(state: ClusterState, known: readonly Fault[], now
     .map(({ subject, why }): Fault => ({ ...ongoing, nodes: [subject.name], why, startedAt: now }));
   return [...ofChecks, ...ofCards].map((fault) => {
     const same = known.find((each) => each.kind === fault.kind && placeOf(each) === placeOf(fault));
-    // The addresses leave a card before the controller reads of its fault.
-    return withMoves(same ?? fault, state.speakers.announcers.states(), fault.why && reportsArriveWithinMs);
+    return withMoves(same ?? fault, state.speakers.announcers.states());
   });
 }

@@ -23,6 +23,8 @@ import type { Incident, IncidentQuery, OutageRow, PastQuery } from "#core/report
 import { incidentCause } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { jointFault, simultaneous, withoutSymptoms } from "./joint_faults.ts";
+import { reportsArriveWithinMs } from "./node_faults.ts";
+import { isServicesOwn } from "./outage_evidence.ts";
 import {
   type Fault,
   type IncidentRecord,
@@ -55,11 +57,22 @@ export function cachedBySelection<Value>(
     const isVisible = (outage: Outage): boolean => namespaces?.includes(namespaceOf(outage.service)) ?? true;
     const of = (all: readonly Outage[] = []): Value => derive(record, all.filter(isVisible), query);
     const index = () => Map.groupBy(record.outages, (outage) => outage.service);
-    if (service !== undefined) return of(byService.getOrInsertComputed(record, index).get(service));
+    if (service !== undefined)
+      return of(
+        byService
+          .getOrInsertComputed(record, index)
+          .get(service)
+          ?.filter((each) => isOfQueried(each, query)),
+      );
     return values
       .getOrInsert(record, new Map())
       .getOrInsertComputed(namespaces?.join(), () => of(record.outages));
   };
+}
+
+function isOfQueried({ service, startedAt }: OutageRow, query: PastQuery): boolean {
+  const { createdAt = Infinity } = query;
+  return service === query.service && (createdAt === Infinity || startedAt >= createdAt);
 }
 
 /** The incidents that match the query. Ongoing ones come first, followed by the latest or, with `isWorstFirst`, the worst. */
@@ -73,7 +86,7 @@ export function incidentsOf(record: IncidentRecord, query: PastQuery & Partial<I
     )
     .flatMap((incident) => {
       if (service === undefined) return incident;
-      const outages = incident.outages.filter((outage) => outage.service === service);
+      const outages = incident.outages.filter((outage) => isOfQueried(outage, query));
       return outages.length > 0 ? { ...incident, outages } : [];
     });
   if (!query.isWorstFirst) return found;
@@ -108,8 +121,15 @@ function harmOf({ isMaintenance, endedAt, outages }: Incident): number {
 const allIncidents = cachedBySelection((record, outages, { namespaces }): Incident[] => {
   const allFaults = withoutSymptoms(record.faults);
   const faults = Map.groupBy(allFaults, nodeOf);
-  const during = (node: string, { startedAt, startWithinMs = 0 }: Outage): Fault | undefined =>
-    faults.get(node)?.findLast((fault) => covers(fault, startedAt, startWithinMs, aftermathMs));
+  // A node reports a fault that it has found itself only when its addresses leave.
+  const during = (
+    node: string,
+    { startedAt, startWithinMs = 0, endedAt, isFailover }: Outage,
+  ): Fault | undefined =>
+    faults.get(node)?.findLast((fault) => {
+      const beforeMs = startWithinMs + (isFailover ? endedAt - startedAt + reportsArriveWithinMs : 0);
+      return covers(fault, startedAt, beforeMs, aftermathMs);
+    });
   const drains = record.planned?.filter(({ kind }) => kind === "drained") ?? [];
   // Only a drain that began before the fault explains it. A later drain is the admin's response to the fault.
   const drainOf = (node: string | undefined, at: WallMs, withinMs = 0): PlannedSpan | undefined =>
@@ -118,9 +138,10 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
   // outage.
   const previous = new Map<string, { node: string; endedAt: WallMs }>();
   const byFault = Map.groupBy(
-    outages.toSorted((a, b) => a.startedAt - b.startedAt),
+    outages.flatMap(byOrigin).sort((a, b) => a.startedAt - b.startedAt),
     (outage) => {
       const { service, causes, startedAt, endedAt } = outage;
+      if (outage.isBeforeFirstAnswer) return undefined;
       const last = previous.get(service);
       const node = outage.node ?? (last && startedAt - last.endedAt <= aftermathMs ? last.node : "");
       previous.set(service, { node, endedAt });
@@ -141,7 +162,12 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
       const drain = drainOf(nodeOf(fault), fault.startedAt);
       if (!namespaces) return incidentOf(record, own, fault, drain);
       return own.length > 0
-        ? incidentOf(record, own, { ...fault, moved: undefined, movedMs: undefined }, drain)
+        ? incidentOf(
+            record,
+            own,
+            { ...fault, moved: undefined, movedMs: undefined, addresses: undefined },
+            drain,
+          )
         : [];
     }),
     ...drains.flatMap((drain) => {
@@ -153,6 +179,30 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
     (a, b) => Number(b.endedAt === undefined) - Number(a.endedAt === undefined) || b.startedAt - a.startedAt,
   );
 });
+
+/** Divides an outage that a node has caused where a cause in the Service itself takes over, so that the node's incident can end. */
+function byOrigin(outage: Outage): Outage[] {
+  const { service, node, later = [] } = outage;
+  const index = node === undefined ? -1 : later.findIndex(isServicesOwn);
+  const [own, ...rest] = index < 0 ? [] : later.slice(index);
+  if (!own) return [outage];
+  const { at, code, why } = own;
+  const about = `Service/${service}`;
+  return [
+    { ...outage, endedAt: at, isOpen: undefined, endWithinMs: aftermathMs, later: later.slice(0, index) },
+    {
+      ...outage,
+      startedAt: at,
+      startWithinMs: aftermathMs,
+      code,
+      why,
+      later: rest,
+      about,
+      causes: [about],
+      node: undefined,
+    },
+  ];
+}
 
 /** Groups the outages that no fault or drain explains: first into waves, and then by problem and subject. */
 function byCause(outages: readonly Outage[]): Outage[][] {
@@ -171,7 +221,9 @@ function byCause(outages: readonly Outage[]): Outage[][] {
     ...waves,
     ...chainsBy(
       rest,
-      ({ code, about }) => `${code} ${about}`,
+      // A Service that has never answered did not exist during the earlier outages.
+      ({ code, about, isBeforeFirstAnswer, service, startedAt }) =>
+        isBeforeFirstAnswer ? `${service} ${startedAt}` : `${code} ${about}`,
       () => flappingMs,
     ),
   ];

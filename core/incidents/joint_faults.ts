@@ -2,7 +2,7 @@
  * Finds the faults that have one cause. The record has a fault for each node, because each ends at its own time. Nodes that fail in the
  * same moment have lost a common switch, hypervisor or power supply, so an admin sees them as one incident.
  */
-import { type Fault, nodeOf } from "./record.ts";
+import { type Fault, namedAddresses, nodeOf } from "./record.ts";
 import { type Chain, chainsBy, covers, spanOf } from "./spans.ts";
 
 /** Speakers notice the nodes of one failure within this time of each other. */
@@ -22,8 +22,14 @@ export function withoutSymptoms(faults: readonly Fault[]): Fault[] {
     return cause ? causeOf(cause) : fault;
   };
   return Array.from(Map.groupBy(faults, causeOf), ([cause, all]) => {
-    const { moved, movedMs } = [cause, ...all].find((each) => each.moved) ?? cause;
-    return { ...cause, moved, movedMs, startedAt: Math.min(...all.map(({ startedAt }) => startedAt)) };
+    const { moved, movedMs, addresses } = [cause, ...all].find((each) => each.moved) ?? cause;
+    return {
+      ...cause,
+      moved,
+      movedMs,
+      addresses,
+      startedAt: Math.min(...all.map(({ startedAt }) => startedAt)),
+    };
   }).sort((a, b) => a.startedAt - b.startedAt);
 }
 
@@ -62,5 +68,6 @@ export function jointFault(group: Chain<Fault>): Fault {
     isSeen: group.every(({ isSeen }) => isSeen),
     moved: group.reduce((sum, { moved = 0 }) => sum + moved, 0) || undefined,
     movedMs: Math.max(...group.map(({ movedMs = 0 }) => movedMs)) || undefined,
+    addresses: namedAddresses(group),
   };
 }

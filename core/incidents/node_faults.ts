@@ -7,10 +7,10 @@
  * (core/cluster/quorum.ts). If nodes report each other and neither side has a quorum, the network was split. The header of
  * core/cluster/node_verdicts.ts says how this module relates to the others that decide about a dead node.
  */
-import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
+import type { Absence, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import { pastQuorum } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Fault, type IncidentRecord, limits, placeOf } from "./record.ts";
+import { type Fault, type IncidentRecord, limits, namedAddresses, placeOf } from "./record.ts";
 import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
 
 /** The reports of all speakers about one fault arrive within this time. */
@@ -157,26 +157,35 @@ function faultOf(
   return withMoves({ kind, nodes: [node], startedAt, endedAt }, reports);
 }
 
-/** Adds to a fault how many layer 2 addresses other nodes took over from the node, and how long the slowest failover took. */
-export function withMoves(
-  fault: Fault,
-  reports: readonly SpeakerState[],
-  beforeMs: number = spreadMs,
-): Fault {
+/** The moves of layer 2 addresses away from a faulty node. `at` is on the controller's clock. */
+export function movesDuring(fault: Fault, reports: readonly SpeakerState[]): HistoryEntry[] {
   const [node] = fault.nodes;
   // A speaker that the others still hear hands its addresses over, and reports those moves itself.
   const isHandover = fault.kind === "not-delivering";
-  const moves = reports.flatMap(({ node: by, history = [], clockOffsetMs = 0 }) =>
-    history.filter(
-      ({ kind, from, to, startedAt }) =>
-        kind === "moved" &&
-        from === node &&
-        by === (isHandover ? from : to) &&
-        covers(fault, startedAt + clockOffsetMs, beforeMs),
-    ),
+  // The addresses leave a card before the controller reads of its fault.
+  const beforeMs = fault.why ? reportsArriveWithinMs : spreadMs;
+  return reports.flatMap(({ node: by, history = [], clockOffsetMs = 0 }) =>
+    history
+      .filter(
+        ({ kind, from, to, startedAt }) =>
+          kind === "moved" &&
+          from === node &&
+          by === (isHandover ? from : to) &&
+          covers(fault, startedAt + clockOffsetMs, beforeMs),
+      )
+      .map((entry) => ({ ...entry, at: entry.at + clockOffsetMs })),
   );
-  const moved = moves.reduce((sum, { count }) => sum + count, 0);
-  return { ...fault, moved, movedMs: Math.round(Math.max(0, ...moves.map(({ tookMs = 0 }) => tookMs))) };
+}
+
+/** Adds to a fault which layer 2 addresses other nodes took over from the node, and how long the slowest failover took. */
+export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault {
+  const moves = movesDuring(fault, reports);
+  return {
+    ...fault,
+    moved: moves.reduce((sum, { count }) => sum + count, 0),
+    movedMs: Math.round(Math.max(0, ...moves.map(({ tookMs = 0 }) => tookMs))),
+    addresses: namedAddresses(moves),
+  };
 }
 
 /** Keeps the moves that an earlier observation of the same fault has counted, because the reports list only recent moves. */
@@ -184,8 +193,8 @@ export function withEarlierMoves(fault: Fault, earlier: readonly Fault[]): Fault
   const same = earlier.find(
     (each) => Math.abs(each.startedAt - fault.startedAt) < spreadMs && placeOf(each) === placeOf(fault),
   );
-  const { moved = 0, movedMs } = same ?? {};
-  return moved > (fault.moved ?? 0) ? { ...fault, moved, movedMs } : fault;
+  const { moved = 0, movedMs, addresses } = same ?? {};
+  return moved > (fault.moved ?? 0) ? { ...fault, moved, movedMs, addresses } : fault;
 }
 
 /**

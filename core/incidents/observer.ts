@@ -6,10 +6,12 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 import { isDraining } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { type Harm, presumedServices, serviceVerdicts } from "#core/report/mod.ts";
+import { type Harm, presumedServices, serviceVerdicts, unreadNodes } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
 import { deliveryFaults } from "./delivery_faults.ts";
+import { failoverOutages, heartbeatMs, servicesOnlyOn } from "./fault_outages.ts";
+import { checkedWithinMs, FirstAnswers, newServiceMs } from "./first_answers.ts";
 import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withEarlierMoves } from "./node_faults.ts";
 import { causeOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
 import { PlannedSpans } from "./planned.ts";
@@ -45,9 +47,8 @@ const confirmMs = 3_000;
 const recentMs = 90_000;
 /** A node may stay cordoned for weeks. A drain evicts its Pods within this time. */
 const evictedMs = 1_800_000;
-const heartbeatMs = 1_000;
-/** If a Service first needs an address from us later than this after its creation, it had another type or class before. */
-const newServiceMs = 60_000;
+/** A node counts as dead within this time of its last heartbeat, with the longest usual failover delay. */
+const deadWithinMs = 20_000;
 
 /** A Service that is down, or loses a share of its requests. */
 interface AffectedService {
@@ -55,6 +56,8 @@ interface AffectedService {
   readonly seenAt: WallMs;
   /** Since when the Service has had another cause than the one that its outage names. */
   otherCauseAt?: WallMs;
+  /** Since when the Service has had no known problem, while the delivery check has not confirmed that. */
+  recoveredAt?: WallMs;
   /** The outage is undefined until the Service has been affected for `confirmMs`. */
   outage?: Outage;
 }
@@ -75,7 +78,9 @@ export class Observer {
   /** The harm of each affected Service, as of `#revision` of the Services' verdicts. */
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
+  #servicesRevision = -1;
   #blackout: BlackoutWatch | undefined;
+  #firstAnswers = new FirstAnswers(emptyRecord, 0);
   #phases = new PlannedSpans();
   #drains = new PlannedSpans();
   #observesFrom: WallMs = Infinity;
@@ -115,6 +120,7 @@ export class Observer {
     if (this.#ongoing === emptyRecord) {
       this.#observesFrom = now;
       this.#blackout = new BlackoutWatch(now);
+      this.#firstAnswers = new FirstAnswers(this.record, now);
     }
     const boots = this.#newBoots(state, now);
     if (boots.length > 0) this.learn({ boots }, now);
@@ -128,24 +134,25 @@ export class Observer {
     );
     this.#nodeFaults = { faults, unreachableSpans };
     this.#followDrains(state, now);
-    const adopted = this.#followChanges(state, Math.max(observedAt, this.#observesFrom), now);
+    const { adopted, replaced } = this.#followChanges(state, Math.max(observedAt, this.#observesFrom), now);
     const all = this.#harms;
     const unconfirmed = new Set(
       [...new Set(all.values())].filter((verdict) => isUnconfirmed(state, verdict)),
     );
     const verdicts = new Map(all.entries().filter(([, verdict]) => !unconfirmed.has(verdict)));
-    const isUnsure = unconfirmed.size + presumedServices(state).size > 0;
+    // The fault that hides a speaker from the controller may also keep requests from its node.
+    const isUnsure = unconfirmed.size + presumedServices(state).size + unreadNodes(state).length > 0;
     this.#unconfirmedSince = isUnsure ? Math.min(this.#unconfirmedSince, now) : Infinity;
     const isGap = now - this.#unconfirmedSince >= unconfirmedMaxMs;
     const { observed } = this.#ongoing;
+    const changedFaults = newIn(faults, before.faults);
     const ended = {
       observed: isGap ? endedAt(this.#ongoing, this.#unconfirmedSince - unnoticedMs).observed : [],
-      faults: [
-        ...newIn(faults, before.faults).filter(({ endedAt }) => endedAt < Infinity),
-        ...this.#vanished(now),
-      ],
+      faults: [...changedFaults.filter(({ endedAt }) => endedAt < Infinity), ...this.#vanished(now)],
       outages: [
-        ...this.#followVerdicts(state, verdicts, now),
+        ...replaced,
+        ...this.#endOutages(state, verdicts, now),
+        ...changedFaults.flatMap((fault) => failoverOutages(state, fault, now)),
         ...newIn(unreachableSpans, before.unreachableSpans).flatMap((span) =>
           this.#outagesOfPodsOn(state, span, now),
         ),
@@ -153,6 +160,7 @@ export class Observer {
       unknownUntil: adopted,
       planned: [...this.#phases.takeEnded(), ...this.#drains.takeEnded()],
     };
+    this.#beginOutages(state, verdicts, now);
     const lasting = {
       observed: isGap ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],
       faults: faults
@@ -164,6 +172,7 @@ export class Observer {
     };
     this.isWaiting =
       (isUnsure && !isGap) ||
+      this.#phases.hasYoung(now) ||
       lasting.outages.length < this.#affected.size ||
       reports.some(({ absences }) =>
         absences?.some(({ startedAt }) => now - startedAt < reportsArriveWithinMs),
@@ -173,27 +182,48 @@ export class Observer {
     this.learn(ended, now);
   }
 
-  /** Reads the changed verdicts. Returns the Services of another type or class that we have begun to serve since that time. */
-  #followChanges(state: ClusterState, since: WallMs, now: WallMs): IncidentRecord["unknownUntil"] {
+  /**
+   * Reads the changed verdicts. Returns the Services of another type or class that we have begun to serve since that time, and the
+   * outages of Services that a new one with the same name has replaced.
+   */
+  #followChanges(
+    state: ClusterState,
+    since: WallMs,
+    now: WallMs,
+  ): { adopted: IncidentRecord["unknownUntil"]; replaced: Outage[] } {
     const verdicts = serviceVerdicts(state);
+    const isFirst = this.#revision === -1;
     const changed = verdicts.changedSince(this.#revision) ?? [
       ...this.#harms.keys(),
       ...this.#phases.names(),
       ...verdicts.keys(),
     ];
+    // A new Service may have the same verdict as the one that it replaces.
+    const edited = state.ownServices.changedSince(this.#servicesRevision) ?? verdicts.keys();
     this.#revision = verdicts.revision;
-    const adopted: IncidentRecord["unknownUntil"] = [];
-    for (const service of changed) {
-      const { harm, phase } = verdicts.get(service) ?? {};
-      this.#phases.set(service, phase, now);
-      if (harm) this.#harms.set(service, harm);
-      else this.#harms.delete(service);
+    this.#servicesRevision = state.ownServices.revision;
+    const [adopted, replaced]: [IncidentRecord["unknownUntil"], Outage[]] = [[], []];
+    for (const service of new Set([...changed, ...edited, ...this.#firstAnswers.beingChecked()])) {
+      const verdict = verdicts.get(service);
       const { ownSince = -Infinity } = state.ownServices.get(service) ?? {};
       const createdAt = state.allocations.view(service)?.creationTimestampMs ?? ownSince;
-      if (ownSince >= since && ownSince - createdAt > newServiceMs)
-        adopted.push([service, Math.round(ownSince)]);
+      if (ownSince >= since) {
+        if (ownSince - createdAt > newServiceMs) adopted.push([service, Math.round(ownSince)]);
+        const { outage } = this.#affected.get(service) ?? {};
+        if (outage) replaced.push({ ...outage, endedAt: Math.round(ownSince), endWithinMs: firstReportsMs });
+        this.#affected.delete(service);
+      }
+      if (verdict && (isFirst || ownSince >= since)) this.#firstAnswers.add(state, service, isFirst);
+      this.#firstAnswers.follow(state, service, verdict, now);
+      const waitsSince = this.#firstAnswers.waitsSince(service);
+      const phase = verdict?.phase ?? (waitsSince === undefined ? undefined : "starting");
+      this.#phases.set(service, phase, now, isFirst || ownSince >= since ? waitsSince : now);
+      // A Service that has never had an address has never existed for its clients.
+      const isUnborn = waitsSince !== undefined && verdict?.health === undefined;
+      if (verdict?.harm && !isUnborn) this.#harms.set(service, verdict.harm);
+      else this.#harms.delete(service);
     }
-    return adopted;
+    return { adopted, replaced };
   }
 
   #followDrains({ nodes }: ClusterState, now: WallMs): void {
@@ -223,21 +253,33 @@ export class Observer {
       .map((fault) => ({ ...fault, endedAt: now, isOpen: fault.kind !== "not-delivering" || undefined }));
   }
 
-  /** Starts and updates the outages of the affected Services, and returns the outages that have ended. */
-  #followVerdicts(state: ClusterState, verdicts: ReadonlyMap<string, Harm>, now: WallMs): Outage[] {
+  /** Returns the outages that have ended. */
+  #endOutages(state: ClusterState, verdicts: ReadonlyMap<string, Harm>, now: WallMs): Outage[] {
     const ended: Outage[] = [];
-    for (const [service, { verdict, outage }] of this.#affected) {
+    for (const [service, affected] of this.#affected) {
+      const { verdict, outage } = affected;
       const next = verdicts.get(service);
+      const { health = "down", phase, isBeingChecked } = serviceVerdicts(state).get(service) ?? {};
       // Between two causes the next problem may still be in its grace period.
-      const { health = "down", phase } = serviceVerdicts(state).get(service) ?? {};
       const isDown = outage && state.ownServices.has(service) && health === "down" && !phase;
       const isSameOutage = next ? next.isPartial === verdict.isPartial : isDown && !verdict.isPartial;
-      if (isSameOutage) continue;
+      const recoveredAt = isSameOutage ? undefined : (affected.recoveredAt ?? now);
+      affected.recoveredAt = recoveredAt;
+      if (recoveredAt === undefined) continue;
+      if (outage && !verdict.isPartial && isBeingChecked && now - recoveredAt < checkedWithinMs) continue;
       this.#affected.delete(service);
       if (!outage) continue;
-      const { at, withinMs } = timeOf(state, service, verdict, now);
-      ended.push({ ...outage, endedAt: at > outage.startedAt ? at : now, endWithinMs: withinMs });
+      const { at, withinMs } = timeOf(state, service, verdict, recoveredAt);
+      // Only a check that passes shows that a failed one has recovered. In safe mode, for example, no check runs.
+      const isOpen = (verdict.effect.startsWith("delivery.") && health === "announced" && !next) || undefined;
+      const endedAt = at > outage.startedAt ? at : recoveredAt;
+      ended.push({ ...outage, endedAt, endWithinMs: isOpen ? undefined : withinMs, isOpen });
     }
+    return ended;
+  }
+
+  /** Starts and updates the outages of the affected Services. */
+  #beginOutages(state: ClusterState, verdicts: ReadonlyMap<string, Harm>, now: WallMs): void {
     const recent = this.#nodeFaults.faults.filter(
       ({ startedAt, endedAt }) => now - (endedAt < Infinity ? endedAt : startedAt) < recentMs,
     );
@@ -253,17 +295,34 @@ export class Observer {
       if (now - (affected.otherCauseAt ?? now) >= confirmMs)
         addCause(affected, causeOf(state, service, verdict, nodes));
       if (affected.outage || now - affected.seenAt < confirmMs) continue;
-      const { at, withinMs } = timeOf(state, service, verdict, affected.seenAt);
+      const cause = causeOf(state, service, verdict, nodes);
+      const waitsSince = this.#firstAnswers.waitsSince(service);
+      const { at, withinMs } = this.#startOf(state, service, affected, cause.node);
       affected.outage = {
         service,
         isPartial: verdict.isPartial,
-        startedAt: at,
-        startWithinMs: at === this.#observesFrom ? undefined : withinMs,
+        isBeforeFirstAnswer: waitsSince === undefined ? undefined : true,
+        startedAt: Math.max(waitsSince ?? at, state.allocations.view(service)?.creationTimestampMs ?? 0),
+        startWithinMs: (waitsSince ?? at) === this.#observesFrom ? undefined : withinMs,
         endedAt: Infinity,
-        ...causeOf(state, service, verdict, nodes),
+        ...cause,
       };
     }
-    return ended;
+  }
+
+  /** The clients of a dead node have failed since its last heartbeat, and not only since the verdict about it. */
+  #startOf(
+    state: ClusterState,
+    service: string,
+    { verdict, seenAt }: AffectedService,
+    node: string | undefined,
+  ): ReturnType<typeof timeOf> {
+    const span = this.#nodeFaults.unreachableSpans.find(
+      (each) => each.node === node && each.endedAt === Infinity && seenAt - each.startedAt < deadWithinMs,
+    );
+    return span && span.startedAt < seenAt
+      ? { at: span.startedAt, withinMs: heartbeatMs }
+      : timeOf(state, service, verdict, seenAt);
   }
 
   /**
@@ -286,11 +345,7 @@ export class Observer {
   ): Outage[] {
     if (now - endedAt > recentMs) return [];
     const why = reason("pods.all-on-dead-node", { nodes: node });
-    return [...state.groups.services()].flatMap((service) => {
-      const { endpoints = [] } = state.services.get(service) ?? {};
-      const isOlder = (state.allocations.view(service)?.creationTimestampMs ?? 0) < startedAt;
-      if (!isOlder || endpoints.length === 0 || endpoints.some(({ nodeName }) => nodeName !== node))
-        return [];
+    return servicesOnlyOn(state, node, startedAt).map((service) => {
       const isOpen =
         endedAt === Infinity || this.#affected.get(service)?.seenAt === this.#observesFrom || undefined;
       const endWithinMs = isOpen ? undefined : firstReportsMs + Math.max(0, this.#observesFrom - endedAt);

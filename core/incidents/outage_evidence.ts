@@ -4,7 +4,14 @@
  */
 import { activeNodes, type ClusterState, isMajority, type ReportingSpeaker } from "#core/cluster/mod.ts";
 import type { Subject } from "#core/problem/mod.ts";
-import { type Detected, deadNodes, type Harm, reportedProofs, serviceRow } from "#core/report/mod.ts";
+import {
+  type Detected,
+  deadNodes,
+  defaultHoldSeconds,
+  type Harm,
+  reportedProofs,
+  serviceRow,
+} from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Outage } from "./record.ts";
 
@@ -62,16 +69,19 @@ export function causeOf(
     cause.code === "announce.no-endpoints"
       ? state.services.get(service)?.lastNodes?.find((each) => drained.has(each))
       : undefined;
-  const node = about.kind === "Node" ? about.name : (nodes.find((each) => faulty.has(each)) ?? evicting);
+  const why = problem?.why ?? pending;
+  const isOwn = isServicesOwn({ code: cause.code, why });
+  const faultyNode = isOwn ? undefined : (nodes.find((each) => faulty.has(each)) ?? evicting);
+  const node = about.kind === "Node" ? about.name : faultyNode;
   const isOfPods = cause.code === "announce.no-endpoints" || /^(delivery|pods)\./.test(cause.code);
   // The report cannot name a deleted object as a cause, so any object of its kind is a candidate.
   const deleted = (missingKinds[cause.code] ?? []).map((kind) => ({ kind, name: "" }));
   return {
     code: cause.code,
-    why: problem?.why ?? pending,
+    why,
     about: about === own && isOfPods ? podsOf(state, service) : textOf(about),
     causes:
-      node || isOfPods
+      node || (isOfPods && !isOwn)
         ? undefined
         : [
             ...new Set(
@@ -80,6 +90,15 @@ export function causeOf(
           ],
     node,
   };
+}
+
+/** No fault of a node causes these, even if the Service has a Pod there. */
+export function isServicesOwn({ code, why }: Pick<Outage, "code" | "why">): boolean {
+  return (
+    code === "delivery.refused" ||
+    why?.code === "endpoints.selector-changed" ||
+    code.startsWith("service.no-port-")
+  );
 }
 
 const missingKinds: Partial<Record<Detected["code"], readonly Subject["kind"][]>> = {
@@ -98,10 +117,17 @@ function textOf({ kind, name }: Subject): string {
   return `${kind}/${name}`;
 }
 
-/** The longest time from a change to its verdict: if objects or heartbeats show it, and if only the delivery check finds it. */
+/** The longest time from a change to its verdict: if objects or heartbeats show it, and if only a check of the speakers finds it. */
 const lagMs = { reports: 5_000, deliveryCheck: 60_000 };
 /** An attempt of the delivery check ends this long after its first SYN. */
 const attemptMs = 2_000;
+
+/** A router's hold timer runs from the last KEEPALIVE, which comes at least three times in each hold time. */
+function keepaliveMs({ config }: ClusterState): number {
+  return Math.round(
+    Math.max(...config.peers.map(({ holdTimeMs = defaultHoldSeconds * 1_000 }) => holdTimeMs), 0) / 3,
+  );
+}
 
 /** Estimates when an outage began or ended for clients, and how exact that is. `seenAt` is when the controller saw the change. */
 export function timeOf(
@@ -110,6 +136,9 @@ export function timeOf(
   { effect, isPartial }: Harm,
   seenAt: WallMs,
 ): { at: WallMs; withinMs: number } {
+  if (effect === "bgp.held-routes" || effect === "bgp.cut-off-routes")
+    return { at: seenAt, withinMs: keepaliveMs(state) + 2 * lagMs.reports };
+  if (effect.startsWith("network.")) return { at: seenAt, withinMs: lagMs.deliveryCheck };
   const isFromDeliveryCheck = effect.startsWith("delivery.");
   if (!isFromDeliveryCheck && effect !== "bgp.not-forwarded") return { at: seenAt, withinMs: lagMs.reports };
   const results = isFromDeliveryCheck && !isPartial ? reportedProofs(state, service) : [];

@@ -4,11 +4,14 @@
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { type ForecastCause, type Incident, isStillExposed } from "#core/report/mod.ts";
+import { isServicesOwn } from "./outage_evidence.ts";
 
 const causesByCode: Readonly<Record<string, ForecastCause>> = {
   "pods.all-on-dead-node": "only-pods",
   "announce.no-endpoints": "only-pods",
   "pods.on-dead-node": "dead-pods",
+  "bgp.held-routes": "no-bfd",
+  "bgp.cut-off-routes": "no-bfd",
 };
 
 /** Whether an outage with this problem code is caused by a weakness that the forecast can name. */
@@ -19,10 +22,10 @@ export function isForecastCode(code: string): boolean {
 /** Adds to the incident the weaknesses that would let it happen again. Without a state, none of them is known to be fixed. */
 export function withPreventable(incident: Incident, state?: ClusterState): Incident {
   const { outages, fault, isUnobserved } = incident;
-  const causes = outages.flatMap(({ service, code, later = [] }) =>
-    [code, ...later.map((each) => each.code)]
-      .flatMap((each) => causesByCode[each] ?? [])
-      .filter((cause) => !state || isStillExposed(state, cause, service)),
+  const causes = outages.flatMap((outage) =>
+    (outage.isBeforeFirstAnswer ? [] : [outage, ...(outage.later ?? [])])
+      .flatMap((each) => (!isServicesOwn(each) && causesByCode[each.code]) || [])
+      .filter((cause) => !state || isStillExposed(state, cause, outage.service)),
   );
   if (
     isUnobserved &&

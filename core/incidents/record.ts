@@ -13,7 +13,7 @@ import { type Chain, chains, chainsBy, covers, lastOf, type Span, spanOf } from 
 
 /**
  * How much a record keeps: the age of entries, and the number of outages (in all, and for each Service), of planned spans, of
- * entries in each other list, and of later causes of one outage.
+ * entries in each other list, of later causes of one outage, and of the addresses that one fault names.
  */
 export const limits = {
   ageMs: 30 * 86_400_000,
@@ -22,6 +22,7 @@ export const limits = {
   planned: 2_000,
   others: 1_000,
   laterCauses: 3,
+  addresses: 8,
 } as const;
 /** An outage that one controller saw last and the next one saw first is one outage if at most this time lies between. */
 const handoverMs = 30_000;
@@ -193,7 +194,14 @@ function mergedOutage(chain: Chain<Outage>): Outage {
   const later = causes
     .filter(({ code }, index) => code !== causes[index - 1]?.code)
     .slice(-limits.laterCauses);
-  return { ...chain[0], endedAt, isOpen, endWithinMs, later: later.length > 0 ? later : undefined };
+  const { startedAt, startWithinMs } = chain[0];
+  // An outage that outlasts its failover has a cause of its own.
+  const main = chain.find(({ isFailover }) => !isFailover) ?? chain[0];
+  return {
+    ...main,
+    ...{ startedAt, startWithinMs, endedAt, isOpen, endWithinMs },
+    later: later.length > 0 ? later : undefined,
+  };
 }
 
 function mergedFault(chain: Chain<Fault>): Fault {
@@ -209,7 +217,18 @@ function mergedFault(chain: Chain<Fault>): Fault {
     isPartial: chain.every(({ isPartial }) => isPartial) || undefined,
     moved: most("moved"),
     movedMs: most("movedMs"),
+    addresses: namedAddresses(chain),
   };
+}
+
+/** The first of all these addresses, or undefined if there are none. */
+export function namedAddresses(
+  all: readonly { readonly addresses?: readonly string[] }[],
+): string[] | undefined {
+  const named = [...new Set(all.flatMap(({ addresses = [] }) => addresses))]
+    .sort()
+    .slice(0, limits.addresses);
+  return named.length > 0 ? named : undefined;
 }
 
 function latest(unknownTimes: IncidentRecord["unknownUntil"]): IncidentRecord["unknownUntil"] {

@@ -9,6 +9,7 @@
 export { generalOutageCause, outageCauses } from "./outage_causes.ts";
 export {
   type ProblemEffect,
+  partialEffects,
   problemKinds,
 } from "./row.ts";
 export { objectKinds, type Subject, type SubjectKind, subjectKinds } from "./subject.ts";

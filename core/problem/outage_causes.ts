@@ -38,6 +38,12 @@ const nodeDidNotDeliver = {
   en: "a node did not deliver traffic",
   ko: "노드가 트래픽을 전달하지 못했기 때문입니다",
 };
+const noPodWasReady = { en: "no Pod was ready", ko: "준비된 파드가 없었기 때문입니다" };
+const podsWereGone = { en: "the Pods were gone", ko: "파드가 사라졌기 때문입니다" };
+const routesWereKept = {
+  en: "a router kept its routes to an unreachable node",
+  ko: "라우터가 연결되지 않는 노드로 가는 경로를 유지했기 때문입니다",
+};
 const noArpReply = {
   en: "ARP or NDP requests got no answer",
   ko: "ARP 또는 NDP 요청에 응답이 없었기 때문입니다",
@@ -72,6 +78,7 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "the speaker that should announce did not respond",
     ko: "광고해야 할 스피커가 응답하지 않았기 때문입니다",
   },
+  "speaker.all-silent": { en: "no speaker responded", ko: "응답하는 스피커가 없었기 때문입니다" },
   "node.isolated": {
     en: "a node was isolated from the others",
     ko: "노드가 다른 노드로부터 고립되었기 때문입니다",
@@ -130,7 +137,19 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "a Service that was being deleted held the address",
     ko: "삭제 중인 서비스가 주소를 가지고 있었기 때문입니다",
   },
-  "announce.no-endpoints": { en: "no Pod was ready", ko: "준비된 파드가 없었기 때문입니다" },
+  "announce.no-endpoints": noPodWasReady,
+  "endpoints.no-match": {
+    en: "no running Pod matched the selector",
+    ko: "셀렉터에 맞는 파드가 없었기 때문입니다",
+  },
+  "endpoints.selector-changed": {
+    en: "the changed selector matched no running Pod",
+    ko: "변경된 셀렉터에 맞는 파드가 없었기 때문입니다",
+  },
+  "endpoints.pods-gone": podsWereGone,
+  "endpoints.no-replicas": podsWereGone,
+  "endpoints.not-ready": noPodWasReady,
+  "endpoints.no-selector": { en: "no endpoint was ready", ko: "준비된 엔드포인트가 없었기 때문입니다" },
   "delivery.failed": nodeDidNotDeliver,
   "delivery.cannot-move": nodeDidNotDeliver,
   "delivery.unanswered": {
@@ -183,10 +202,9 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "the router did not forward to the address",
     ko: "라우터가 그 주소로 패킷을 전달하지 않았기 때문입니다",
   },
-  "bgp.stale-routes": {
-    en: "a router kept its routes to an unreachable node",
-    ko: "라우터가 연결되지 않는 노드로 가는 경로를 유지했기 때문입니다",
-  },
+  "bgp.stale-routes": routesWereKept,
+  "bgp.held-routes": routesWereKept,
+  "bgp.cut-off-routes": routesWereKept,
   "pool.full": { en: "the pool had no free address", ko: "풀에 남은 주소가 없었기 때문입니다" },
   "pool.all-vanished": { en: "there was no IPAddressPool", ko: "IPAddressPool이 하나도 없었기 때문입니다" },
   "config.rejected": {
@@ -236,10 +254,15 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
 
 /**
  * What is said if the record of an outage lacks the values for its cause, or if its code is no problem of this release. The code
- * "all-off" means that every node has rebooted.
+ * "all-off" means that every node has rebooted, and "failover" that the traffic had to leave an unreachable node.
  */
 export function generalOutageCause(code: string): OutageCause {
   if (code === "all-off") return { en: "no node was running", ko: "실행 중인 노드가 없었기 때문입니다" };
+  if (code.startsWith("failover"))
+    return {
+      en: "a failover to another node took that long",
+      ko: "다른 노드로 장애 조치하는 데 그만큼 걸렸기 때문입니다",
+    };
   const effect = rowOf({ code })?.effect;
   if (effect === "waiting") return noAddress;
   if (effect === "unannounced") return notAnnounced;

@@ -65,6 +65,9 @@ export type ProblemEffect =
   /** Requests from some networks may be lost. We do not know where the clients are, so they count as reachable. */
   | "some-clients";
 
+/** With these effects, a Service is reachable but does not count as answering. */
+export const partialEffects: readonly ProblemEffect[] = ["some-requests", "some-clients"];
+
 export interface ProblemRow {
   readonly kind: ProblemKind;
   /** "info" needs no attention. One that may be intended is critical while Services are down or wait because of it. */

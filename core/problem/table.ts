@@ -5,6 +5,7 @@ import { bugRows } from "./rows/bugs.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { configurationRows } from "./rows/configuration.ts";
 import { egressRows } from "./rows/egress.ts";
+import { endpointRows } from "./rows/endpoints.ts";
 import { networkRows } from "./rows/networks.ts";
 import { nodeRows } from "./rows/nodes.ts";
 import { ownPodRows } from "./rows/own_pods.ts";
@@ -27,6 +28,7 @@ const rows = {
   ...remedyLimitRows,
   ...safetyLimitRows,
   ...serviceRows,
+  ...endpointRows,
   ...addressRows,
   ...bgpRows,
   ...rolloutRows,

@@ -21,9 +21,9 @@ export type ParameterKind =
   | "private";
 
 const plain = `absent address advertisement announcer asked by character cidr class count duration family feature first from full
-  gateway having held hostName interface interfaces lacking length limit mac manager node nodePort nodes ours owner ownMac peer peers percent plain
-  point port prefix present protocol proxy range reference second served server subnet subnets successor text to total type
-  until used value wanted winner`;
+  gateway having held hostName inside interface interfaces lacking length limit mac manager node nodePort nodes ours owner ownMac peer peers percent plain
+  point port prefix present protocol proxy range reference second selector served server subnet subnets successor text to total type
+  until used value wanted winner workload`;
 
 const byName = new Map<string, ParameterKind>([
   ...plain.split(/\s+/).map((name) => [name, "plain"] as const),

@@ -13,6 +13,7 @@ import {
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { answeringNodes, routingNodes } from "./announcements.ts";
+import { chosenPods } from "./chosen_pods.ts";
 import { sharesOf } from "./shares.ts";
 import { namedNodes } from "./speakers.ts";
 
@@ -111,21 +112,17 @@ function pathsOf(state: ClusterState, service: string): { node: string; weight: 
 }
 
 /** The part of the requests at that node that goes to dead Pods. Each speaker acts on its own evidence. */
-function lostAt(
-  { speakers, failedNodes }: ClusterState,
-  node: string,
-  { all, deadNodes, canBeAvoided }: Pods,
-): number {
+function lostAt(state: ClusterState, node: string, { all, deadNodes, canBeAvoided }: Pods): number {
+  const { speakers, failedNodes } = state;
   const report = speakers.announcers.stateOf(node);
   const isAvoided = (dead: string): boolean =>
     canBeAvoided &&
     report !== undefined &&
     avoidsDeadNodes(report) &&
     (failedNodes.has(dead) || report.members.some((member) => member.node === dead && member.isNodeDead));
-  const chosen = deadNodes.filter((dead) => !isAvoided(dead));
-  const countOf = ({ count = 1 }: EndpointView): number => count;
-  const lost = all.filter(({ nodeName = "" }) => chosen.includes(nodeName));
-  return sum(lost, countOf) / sum(all, countOf);
+  const unavoided = deadNodes.filter((dead) => !isAvoided(dead));
+  const chosen = chosenPods(state, node, all);
+  return chosen.filter((each) => unavoided.includes(each)).length / chosen.length;
 }
 
 function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {

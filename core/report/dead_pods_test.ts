@@ -67,6 +67,19 @@ test("a Service with session affinity loses requests although the speakers avoid
   expect(ofPods(cluster)).toMatchObject([{ effect: { losing: 1 } }]);
 });
 
+test.each([
+  ["node1", undefined],
+  ["node3", 100],
+])("the loss follows the topology hints, if the announcer is to use the Pod on %s", (preferred, percent) => {
+  const cluster = afterDeath([["web", nodes]]);
+  const endpoints = nodes.map((nodeName) => {
+    const hints = [{ nodes: [nodeName === preferred ? "node1" : "node2"], zones: [] }];
+    return { addresses: [nodeName], nodeName, canServe: true, hints };
+  });
+  cluster.send({ type: "endpoints", service: "default/web", endpoints, ready: 3 });
+  expect(ofPods(cluster)[0]?.why.params.percent).toBe(percent);
+});
+
 test("a node is not dead if only its speaker is gone, or if its speaker answers the controller", () => {
   const services = [
     ["web", nodes],

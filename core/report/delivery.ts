@@ -45,7 +45,12 @@ export function unansweredServices(state: ClusterState): OfService[] {
         return failure ? { ...each, cause: each.cause ?? "cannot-move" } : each;
       return failure || proofOfAddress(state, service, address) ? [] : each;
     });
-  return eachService(state, listOf).map(({ first, nodes }) => {
+  const reported = eachService(state, listOf);
+  const listed = new Set(reported.map(({ first }) => first.service));
+  const remembered: typeof reported = knownFailures(state)
+    .filter(({ service }) => !listed.has(service))
+    .map((first) => ({ first, nodes: [first.node] }));
+  return [...reported, ...remembered].map(({ first, nodes }) => {
     const { service, address, port, nodePort, cause = "unanswered" } = first;
     const params = { address, port, nodes: namedNodes(nodes) };
     const why =
@@ -54,6 +59,11 @@ export function unansweredServices(state: ClusterState): OfService[] {
         : reason("delivery.address-blocked", { ...params, nodePort });
     return { service, why, nodes };
   });
+}
+
+/** A command has not seen the speakers' earlier reports, and takes the leader's list. */
+function knownFailures(state: ClusterState): ReturnType<ClusterState["knownFailures"]["list"]> {
+  return [...(state.latest("knownFailures")?.failures ?? state.knownFailures.list())];
 }
 
 /** Services that keep losing a share of their connections. */

@@ -157,8 +157,15 @@ export function whyContested(state: ClusterState, address: string): Reason | und
     announcers.states().some(({ interfaces }) => interfaces?.some((each) => each.mac === mac));
   const conflict = announcers
     .conflictsOf(address)
-    .find(({ phase, mac }) => phase === "owned" && !isNode(mac));
+    .find(({ phase, mac }) => phase === "owned" && !isNode(mac) && !isOfSilentNode(state, mac));
   return conflict && whyConflict(conflict);
+}
+
+/** A node that has lost only the card of its heartbeats goes on announcing its addresses on another one. */
+export function isOfSilentNode({ speakers }: ClusterState, mac: string): boolean {
+  return speakers
+    .all()
+    .some(({ silent, state: last }) => silent && last?.interfaces?.some((each) => each.mac === mac));
 }
 
 /** A sentence: which host, where, and what to do. */

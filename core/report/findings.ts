@@ -94,14 +94,35 @@ function lintFacts(state: ClusterState): LintFacts {
       hasSelector,
       type: view.type,
       unmet: unmet[index],
-      foreign:
-        view.type === "LoadBalancer" && (view.loadBalancerClass ?? "") !== state.options.loadBalancerClass
-          ? { loadBalancerClass: view.loadBalancerClass ?? "", ingress: view.ingress }
-          : undefined,
+      foreign: isOfOtherClass(state, view)
+        ? {
+            loadBalancerClass: view.loadBalancerClass ?? "",
+            ingress: view.ingress,
+            isUnserved: isUnserved(state, view),
+          }
+        : undefined,
     };
   });
   return { ...nodeLintFacts(state), services };
 }
+
+function isOfOtherClass({ options }: ClusterState, { type, loadBalancerClass = "" }: ServiceView): boolean {
+  return type === "LoadBalancer" && loadBalancerClass !== options.loadBalancerClass;
+}
+
+/** A command may have been given another class than the speakers have. Their Services are then not its business. */
+function isUnserved(state: ClusterState, view: ServiceView): boolean {
+  if (view.ingress.length > 0 || view.hasIrregularIngress || view.deletedAtMs !== undefined) return false;
+  const isOurs = state.speakers.announcers
+    .states()
+    .some(({ flags }) => flags?.loadBalancerClass === (view.loadBalancerClass ?? ""));
+  return !isOurs && state.isPast(view.creationTimestampMs + graceMs.otherClass);
+}
+
+/** The number of Services of type LoadBalancer that metallb-ts ignores because of their class. */
+export const otherClassCount: OfState<number> = computed(
+  (state) => state.settledServices.views.filter((view) => isOfOtherClass(state, view)).length,
+);
 
 const nodeLintFacts = computed((state): LintFacts => {
   const { namespaces, speakers } = state;

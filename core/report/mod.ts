@@ -20,6 +20,7 @@ export {
   announcedService,
   electionOf,
   isAdvertised,
+  isOfSilentNode,
   offeredRoutes,
 } from "./expected.ts";
 export {
@@ -27,11 +28,14 @@ export {
   issuesOf,
   lintFindings,
   networkFindings,
+  otherClassCount,
   secretPath,
   speakerIssues,
 } from "./findings.ts";
 export { forecastOf, isStillExposed, servicesOnOneNode } from "./forecast/forecast.ts";
 export { layer2Page } from "./layer2.ts";
+export { selectorText, servicesWithoutEndpoints } from "./missing_pods.ts";
+export { isOnOtherCard } from "./network_faults.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
 export { clusterTraffic } from "./node_traffic.ts";
 export { clusterOf } from "./nodes.ts";
@@ -51,10 +55,11 @@ export { bugsConcerning } from "./problems/of_bugs.ts";
 export { isAnnouncedElsewhere, presumedServices } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
 export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
+export { defaultHoldSeconds } from "./router_timeouts.ts";
 export { acceptedRoutes } from "./routing.ts";
 export { safeModeSummary } from "./safe_mode.ts";
 export { safeModeOutcome } from "./safe_mode_outcome.ts";
-export { type Harm, serviceVerdicts } from "./service_verdicts.ts";
+export { type Harm, type ServiceVerdict, serviceVerdicts } from "./service_verdicts.ts";
 export { serviceDetail, servicePage, serviceRow } from "./services.ts";
 export {
   historyKinds,
@@ -73,7 +78,7 @@ export {
   speakerDetail,
   speakerRows,
 } from "./speakers.ts";
-export { staleRoutes } from "./stale_routes.ts";
+export { staleRoutes, timeoutsAfterDeath } from "./stale_routes.ts";
 export { standbyRouters } from "./standby_routers.ts";
 export { type Tenant, tenantOf, visibleEffects, visibleTo } from "./tenant.ts";
-export { refusingSpeakers } from "./unread_speakers.ts";
+export { refusingSpeakers, unreadNodes } from "./unread_speakers.ts";

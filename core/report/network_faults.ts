@@ -4,10 +4,13 @@ import {
   compareNames,
   computed,
   type FaultyNetwork,
+  isInNetwork,
   type NetworkState,
   type OfState,
+  type ReportingSpeaker,
   whyNetworkFails,
 } from "#core/cluster/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { clusterOf } from "./nodes.ts";
 import { cardKey, fullLinks, whyFull } from "./overloads.ts";
@@ -64,3 +67,13 @@ export const networkFaultsByNode: OfState<ReadonlyMap<string, SpeakerRow["networ
     return found;
   },
 );
+
+/** The others cannot tell a dead node from one that has lost only the card of its heartbeats, and still serves on another one. */
+export function isOnOtherCard({ pod, state: last }: ReportingSpeaker, address: string): boolean {
+  const cardOf = (text = ""): string | undefined =>
+    last?.facts?.interfaces.find(({ connected }) =>
+      connected.some((subnet) => isInNetwork({ subnet }, parseAddress(text))),
+    )?.name;
+  const [own, ofHeartbeats] = [cardOf(address), cardOf(pod.podIP)];
+  return own !== undefined && ofHeartbeats !== undefined && own !== ofHeartbeats;
+}

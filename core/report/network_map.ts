@@ -21,6 +21,7 @@ import { offNodes } from "./off_nodes.ts";
 import { grouped } from "./problems/detected.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
 import type { Share } from "./shapes/services.ts";
+import { sessionCondition } from "./shapes/speakers.ts";
 import { sharesOf } from "./shares.ts";
 import { downNodes, sessionRows, silentSpeakers } from "./speakers.ts";
 
@@ -229,12 +230,11 @@ function networks(
 ): MapBox[] {
   const sessions = sessionRows(state)
     .filter(({ node, peer }) => nodeBoxes.has(node) && (part?.hasPeer(peer) ?? true))
-    .map(({ node, peer, address, state: phase }) => {
-      return { node, peer, address, isDown: phase !== "Established" || shown.failedNodes.has(node) };
-    });
+    .map((row) => ({ ...row, isDown: sessionCondition(row) === "down" || shown.failedNodes.has(row.node) }));
   const peers = grouped(sessions, ({ peer }) => peer).map((all) => {
     const down = all.filter(({ isDown }) => isDown).length;
-    const state = down === 0 ? "good" : down < all.length ? "partial" : "down";
+    const calm = all.some(({ isUnknown }) => isUnknown) ? "unchecked" : "good";
+    const state = down === 0 ? calm : down < all.length ? "partial" : "down";
     return { name: all[0].peer, group: "", all, state } as const;
   });
   const routers = intoBoxes("router", peers);

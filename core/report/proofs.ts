@@ -10,7 +10,7 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { endsByItself, whyUnannounced } from "./announcements.ts";
 import { whyContested } from "./expected.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
-import { unreadCandidate } from "./unread_speakers.ts";
+import { unreadCandidate, unreadSender } from "./unread_speakers.ts";
 
 /** Over BGP every node tries. */
 const triesShownMax = 12;
@@ -83,6 +83,8 @@ function proofBy({ address, node, protocol, found, conflict }: Way): Proof | und
 
 /** One for each address of the Service; undefined unless all have one. A predicted state has none. */
 export function proofsOf(state: ClusterState, service: string): Proof[] | undefined {
+  // A router may send a share of the clients to a node of which nothing is known.
+  if (unreadSender(state, service) !== undefined) return undefined;
   const proofs: Proof[] = [];
   for (const address of state.basis ? [] : state.groups.addressesOf(service)) {
     const proof = proofOfAddress(state, service, address);
@@ -118,6 +120,9 @@ export function whyUnchecked(state: ClusterState, service: string): Reason {
   const address = addresses.find(
     (each) => !proofOfAddress(state, service, each) || losingWay(state, service, each),
   );
+  const unread = unreadSender(state, service);
+  if (address === undefined && unread !== undefined)
+    return reason("announce.speaker-unread", { node: unread });
   // If every address has answered, only a problem that loses requests keeps the Service from counting as answering.
   if (address === undefined) return reason(addresses.length > 0 ? "proof.losing" : "proof.waiting");
   const ways = [...waysTo(state, service, address)];

@@ -7,12 +7,12 @@ import {
   phaseOf,
   type ServicePhase,
 } from "#core/cluster/mod.ts";
-import { type ProblemCode, problemTable } from "#core/problem/mod.ts";
+import { type ProblemCode, partialEffects, problemTable } from "#core/problem/mod.ts";
 import type { DerivedTable } from "#core/table/mod.ts";
 import type { Detected } from "./problems/detected.ts";
 import { explainedProblems } from "./problems/explained.ts";
 import { isReachable } from "./problems/reach.ts";
-import { proofsOf } from "./proofs.ts";
+import { proofsOf, whyUnchecked } from "./proofs.ts";
 import type { Health } from "./shapes/services.ts";
 
 export interface ServiceVerdict {
@@ -22,6 +22,8 @@ export interface ServiceVerdict {
   readonly phase?: ServicePhase;
   /** Set while its clients suffer. They do not if only one of several routes is missing. */
   readonly harm?: Harm;
+  /** The Service is announced, and the delivery check is about to show whether it answers. */
+  readonly isBeingChecked?: true;
 }
 
 export interface Harm {
@@ -38,6 +40,9 @@ const harmless = {
   announced: { health: "announced" },
   down: { health: "down" },
 } as const;
+const beingChecked: ServiceVerdict = { health: "announced", isBeingChecked: true };
+/** A refusal counts as a failure only after it has lasted. */
+const pendingChecks: ReadonlySet<string> = new Set(["proof.waiting", "delivery.refused"]);
 
 /** The verdict about each Service. The table counts its rows by phase, as "losing", or else by health. */
 export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<ServiceVerdict>(
@@ -45,11 +50,16 @@ export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<
     const { key, status } = record;
     const harm = harms(state).get(key);
     if (status === "pending") return { harm };
-    // One answered SYN says little about a Service that is known to lose requests.
-    const isAnswering = !harm?.isPartial && proofsOf(state, key);
+    // One answered SYN says little about a Service that is known to lose requests, or that has lost its Pods since.
+    const isAnswering =
+      !harm?.isPartial && record.endpoints.some(({ canServe }) => canServe) && proofsOf(state, key);
     const health = !isReachable(state, key) ? "down" : isAnswering ? "answers" : "announced";
     const phase = health === "down" && phaseOf(state, record);
-    return harm ? { health, harm } : phase ? { health, phase } : harmless[health];
+    const isBeingChecked =
+      (health === "announced" && pendingChecks.has(whyUnchecked(state, key).code)) || undefined;
+    if (harm) return { health, harm, isBeingChecked };
+    if (phase) return { health, phase };
+    return isBeingChecked ? beingChecked : harmless[health];
   },
   (verdict) => verdict.phase ?? (losesRequests(verdict) ? "losing" : verdict.health),
 );
@@ -84,7 +94,7 @@ const harms = computedTable((state) => {
       // One problem stands for all Services with that reason, and has the name of the first.
       const isOwn = problem === all[0] && subject.kind === "Service";
       const harm: Harm = {
-        isPartial: effect === "some-requests" || undefined,
+        isPartial: partialEffects.includes(effect) || undefined,
         effect: problem.code,
         cause: { code, subject: isOwn ? { kind: "Service", name: "" } : subject, causes },
       };

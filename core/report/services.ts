@@ -14,6 +14,7 @@ import { announcersOf, missingOf, whyUnannounced } from "./announcements.ts";
 import { egressOf } from "./egress.ts";
 import { explain } from "./explain.ts";
 import { serviceForecast } from "./forecast/forecast.ts";
+import { selectorText, whyNoPods } from "./missing_pods.ts";
 import { ownerOfService } from "./owner.ts";
 import { pageOf } from "./pages.ts";
 import { poolRefusals } from "./pool_refusals.ts";
@@ -155,7 +156,7 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
     isLosing: isLosing(state, service) || undefined,
     proofs: health === "answers" ? proofsOf(state, service) : undefined,
     unchecked: health === "announced" ? whyUnchecked(state, service) : undefined,
-    problem: shownProblem(state, service),
+    problem: shownProblem(state, record),
     pending:
       decision.pending ?? (isWaiting || announcers.length > 0 ? undefined : whyUnannounced(state, service)),
     missing: missing.length > 0 ? missing : undefined,
@@ -164,10 +165,12 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
 }
 
 /** The problem to show for the Service. If many Services have the same problem by themselves, each has its own reason. */
-function shownProblem(state: ClusterState, service: string): ServiceRow["problem"] {
+function shownProblem(state: ClusterState, record: ServiceRecord): ServiceRow["problem"] {
+  const service = record.key;
   const problem = state.basis ? obstacleOf(state, service) : problemsByService(state).get(service);
   if (!problem) return undefined;
   const { code, subject, why } = problem;
+  if (why?.code.startsWith("endpoints.")) return { code, why: whyNoPods(state, record) };
   const isOfOther = subject.kind === "Service" && subject.name !== service;
   const obstacle = state.basis ? undefined : unreachableServices(state).get(service);
   return { code, why: (isOfOther ? undefined : why) ?? obstacle?.why };
@@ -183,6 +186,10 @@ export function serviceDetail(state: ClusterState, service: string): ServiceDeta
     row && {
       ...row,
       asks,
+      selector: selectorText(view?.selector ?? {}) || undefined,
+      targetPorts: view?.ports.map(
+        ({ port, targetName, targetPort }) => `${targetName ?? targetPort ?? port}`,
+      ),
       owner: view && ownerOfService(view),
       shares: shares.length > 0 ? shares : undefined,
       egress: egressOf(state, service),

@@ -3,8 +3,10 @@ import {
   type BgpSessionRow,
   type ClusterState,
   compareNames,
+  computed,
   graceMs,
   isDraining,
+  type OfState,
   peersOf,
   type ReportingSpeaker,
   reportOf,
@@ -41,11 +43,14 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
     netAdmin,
     traffic,
     delivery,
-  } = state.speakers.announcers.stateOf(node) ?? {};
+    safeMode,
+  } = speaker?.state ?? {};
   const bytesOf = ({ bytesReceived, bytesSent }: AddressTraffic): number => bytesReceived + bytesSent;
   return (
     speaker && {
       ...speakerRow(state, speaker),
+      report: reportOf(speaker) ? "current" : speaker.state ? "last" : "none",
+      isInSafeMode: safeMode && true,
       ...{ interfaces, fellows: members, conflicts, ring, facts, delivery },
       cordonLimit: whyCordonKeepsTraffic(state, node),
       keepConnectionsMs: netAdmin?.keepConnectionsMs,
@@ -63,6 +68,7 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
     node,
     pod: pod.name,
     address: pod.podIP ?? "",
+    condition: conditionOf(state, speaker),
     answers: current !== undefined,
     isUnread: speaker.refusal && true,
     isOff: (current === undefined && offNodes(state).has(node)) || undefined,
@@ -92,6 +98,15 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
   };
 }
 
+function conditionOf(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow["condition"] {
+  const { node, pod } = speaker;
+  const current = reportOf(speaker);
+  if (!current && offNodes(state).has(node)) return "off";
+  if (downNodes(state).has(node)) return "down";
+  if (!current) return pod.ready ? "unknown" : "down";
+  return current.delivery?.failure || networkFaultsByNode(state).has(node) ? "faulty" : "working";
+}
+
 /** Undefined if the speaker does not report the source of its members. */
 function membersBy({ members }: SpeakerState): SpeakerRow["membersBy"] {
   if (!members.some(({ by }) => by !== undefined)) return undefined;
@@ -111,12 +126,12 @@ export function silentSpeakers(state: ClusterState): { node: string; problem: st
 }
 
 /** Dead nodes, and those whose speaker is lost and has no stand-in. */
-export function downNodes(state: ClusterState): Set<string> {
+export const downNodes: OfState<ReadonlySet<string>> = computed((state) => {
   const lost = silentSpeakers(state).filter(
     ({ node }) => state.nodeVerdicts.get(node)?.state === "speaker-lost",
   );
   return new Set(lost.map(({ node }) => node)).union(deadNodes(state));
-}
+});
 
 /**
  * Nodes whose speaker's Pod stays ready although it is silent, as it does behind a firewall. MetalLB's speakers never answer,
@@ -132,8 +147,8 @@ export function nodesWithReadyPod(state: ClusterState): Set<string> {
 }
 
 /**
- * The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down, unless
- * its node is off on purpose.
+ * The sessions of every node. If a speaker does not answer, each of its configured sessions is down or unknown, as the speaker is.
+ * A node that is off on purpose has none.
  */
 export function sessionRows(state: ClusterState): BgpSessionRow[] {
   const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));
@@ -165,7 +180,8 @@ export function whyOtherAs({ lastError }: BgpSessionRow): Reason | undefined {
   return lastError?.why?.code === "bgp.other-as" ? lastError.why : undefined;
 }
 
-function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {
+function lostSessions(state: ClusterState, speaker: ReportingSpeaker): BgpSessionRow[] {
+  const { node, silent, state: last } = speaker;
   if (!silent || state.speakers.announcers.stateOf(node) || offNodes(state).has(node)) return [];
   // MetalLB's speakers never answer here; the other speakers report that they are alive.
   if (!last && clusterOf(state).living.has(node)) return [];
@@ -179,6 +195,7 @@ function lostSessions(state: ClusterState, { node, silent, state: last }: Report
     peerASN: peer.peerASN,
     vrf: peer.vrf,
     state: "Idle",
+    isUnknown: conditionOf(state, speaker) === "unknown" || undefined,
     since: silent.at,
     downSince: silent.at,
     lastError: { at: silent.at, text },
@@ -188,16 +205,32 @@ function lostSessions(state: ClusterState, { node, silent, state: last }: Report
 
 /** How the speakers watch each other, from their own reports. */
 export function membership(state: ClusterState): MembershipSummary {
-  const unread = state.speakers.refusingNodes();
+  const unread = state.speakers
+    .all()
+    .flatMap((speaker) => (conditionOf(state, speaker) === "unknown" ? speaker.node : []))
+    .sort(compareNames);
+  const onRing = new Set(
+    state.speakers.announcers
+      .states()
+      .flatMap(({ members }) => members.flatMap(({ node, by }) => (by === "ring" ? node : []))),
+  );
+  const refusing = state.speakers.refusingNodes();
+  // The other speakers get the facts of a speaker on the ring, even if the controller cannot read them.
   const withoutFacts = clusterOf(state).nodes.filter(
-    ({ name, hasSpeaker, facts }) => hasSpeaker && !facts && !unread.has(name),
+    ({ name, hasSpeaker, facts }) =>
+      hasSpeaker && !facts && !refusing.has(name) && !(onRing.has(name) && unread.includes(name)),
   );
   const silent = withoutFacts.map(({ name }) => name).sort(compareNames);
   const ringBlocked = state.speakers.announcers
     .states()
     .flatMap(({ node, ring }) => (ring?.isBlocked ? { node, port: ring.port } : []))
     .sort((a, b) => compareNames(a.node, b.node));
-  return { extras: { inForce: silent.length === 0, silent }, ringBlocked, takeover: takeover(state) };
+  return {
+    extras: { inForce: silent.length === 0, silent },
+    ringBlocked,
+    takeover: takeover(state),
+    unread: unread.length > 0 ? unread : undefined,
+  };
 }
 
 /** The speaker that waits least decides, and the one that has the cause names it best. A single node has no takeover. */

@@ -5,6 +5,8 @@
  *
  * `k3s-killall.sh` has the same effect. It stops the kubelet, kills the speaker, and deletes kube-proxy's rules. The kernel closes
  * the sessions before BFD times out, so the router expects a restart. The Pod's status then shows nothing.
+ *
+ * A router without BFD also keeps the routes of a node that dies while its session is up, until the hold timer expires.
  */
 import { announceBgp, goesTo } from "#core/bgp/routes/mod.ts";
 import {
@@ -12,6 +14,7 @@ import {
   compareNames,
   computed,
   graceMs,
+  isDead,
   type OfState,
   peersOf,
   type ReportingSpeaker,
@@ -22,11 +25,15 @@ import {
 import type { WallMs } from "#core/time/mod.ts";
 import { announcedService } from "./expected.ts";
 import { clusterOf } from "./nodes.ts";
+import { defaultHoldSeconds, type RouterTimeout, routerTimeouts } from "./router_timeouts.ts";
 
 /** The nodes for which a router may keep stale routes. A command lacks the speakers' last reports, and takes the leader's list. */
 export const staleRoutes: OfState<readonly StaleRoutes[]> = computed((state) => {
   const all =
-    state.latest("staleRoutes")?.nodes ?? state.speakers.all().flatMap((each) => keptFor(state, each) ?? []);
+    state.latest("staleRoutes")?.nodes ??
+    state.speakers
+      .all()
+      .flatMap((each) => keptFor(state, each) ?? heldFor(state, each) ?? heldAfterTimeout(state, each) ?? []);
   return all.filter(({ until }) => !state.isPast(until)).sort((a, b) => compareNames(a.node, b.node));
 });
 
@@ -67,15 +74,53 @@ function keptFor(state: ClusterState, speaker: ReportingSpeaker): StaleRoutes | 
   return { node, peers: peers.map(({ name }) => name), until, ...(isAbandoned && { isAbandoned }) };
 }
 
+/** The routers' timeouts for a node that has died with its sessions established, the longest first. */
+export function timeoutsAfterDeath(
+  state: ClusterState,
+  { node, state: last }: ReportingSpeaker,
+): RouterTimeout[] {
+  const hasDied = last && isDead(state.nodeVerdicts.get(node)) && !hasLeft(state, node);
+  return hasDied ? routerTimeouts(state.config, last) : [];
+}
+
+function heldFor(state: ClusterState, speaker: ReportingSpeaker): StaleRoutes | undefined {
+  const { node } = speaker;
+  const held = timeoutsAfterDeath(state, speaker).filter(({ cause }) => cause === "no-bfd");
+  const [longest] = held;
+  if (!longest) return undefined;
+  // A hold time of 0 turns the timer off. The date must still be one that can be stored and shown.
+  const until = (state.nodeVerdicts.get(node)?.since ?? 0) + Math.min(longest.seconds, 365 * 86_400) * 1_000;
+  return { node, peers: held.map(({ peer }) => peer), until, isHeld: true };
+}
+
+/** If the speaker's hold timer has expired, its NOTIFICATION may be lost too, and the router's timer expires up to a KEEPALIVE later. */
+function heldAfterTimeout(state: ClusterState, { node }: ReportingSpeaker): StaleRoutes | undefined {
+  const { sessions = [] } = state.speakers.announcers.stateOf(node) ?? {};
+  const held = sessions.flatMap(({ peer, downSince, lastError }) => {
+    if (downSince === undefined || !lastError?.text.includes("sent: Hold Timer Expired")) return [];
+    const { holdTimeMs = defaultHoldSeconds * 1_000 } =
+      state.config.peers.find(({ name }) => name === peer) ?? {};
+    return { peer, until: downSince + holdTimeMs / 3 };
+  });
+  if (held.length === 0) return undefined;
+  const until = Math.round(Math.max(...held.map((each) => each.until)));
+  return { node, peers: held.map(({ peer }) => peer), until, isHeld: true };
+}
+
+/** A speaker that leaves in order has closed its sessions. */
+function hasLeft({ speakers }: ClusterState, node: string): boolean {
+  return speakers.announcers
+    .states()
+    .some(({ members }) => members.some((member) => member.node === node && member.state === "left"));
+}
+
 /** The node refuses connections to the speaker's port, the speaker did not leave in order, and the kubelet still lists it as running. */
 function wasKilledUnnoticed(state: ClusterState, { node, pod, silent, lastSeen }: ReportingSpeaker): boolean {
   if (!silent?.problem.startsWith("connection refused") || lastSeen === undefined) return false;
   if (state.nodeVerdicts.get(node)?.state !== "speaker-lost") return false;
   const { container } = pod;
   if (!container?.isRunning || (container.lastEnd?.at ?? 0) >= lastSeen - podTimeStepMs) return false;
-  const members = state.speakers.announcers.states().flatMap((each) => each.members);
-  const hasLeft = members.some((member) => member.node === node && member.state === "left");
-  return !hasLeft && state.isPast(silent.at + graceMs.speakerStart);
+  return !hasLeft(state, node) && state.isPast(silent.at + graceMs.speakerStart);
 }
 
 /** Kubernetes stores the times of a Pod in whole seconds. */

@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { forecastOf } from "./forecast/forecast.ts";
 import { detectedProblems } from "./problems/explained.ts";
+import { serviceRow } from "./services.ts";
 
 const now = 1_000_000;
 const report = {
@@ -98,4 +99,36 @@ test.each([
 test("the forecast has the restart time for a node whose speaker restarts", () => {
   const { nodes } = forecastOf(afterStop({ pod: { endsAt: now }, isDead: false }).state);
   expect(nodes[2].costs).toMatchObject([{ cause: "stale-routes", seconds: 120 }]);
+});
+
+const isLosing = ({ state }) => serviceRow(state, "default/web").isLosing;
+
+test("a Service loses requests for as long as the forecast has said, after a node without BFD has died", () => {
+  const cluster = afterStop({ pod: {}, state: "dead", sessions: [session({ holdTimeMs: 30_000 })] });
+  expect(isLosing(cluster.pass(29_000))).toBe(true);
+  expect(isLosing(cluster.pass(2_000))).toBeUndefined();
+});
+
+test("a Service loses requests while a session outlives its card's carrier", () => {
+  const cluster = afterStop({ pod: {}, isDead: false, state: "alive" });
+  const sessions = [session({ routes: [{ state: "sent", nextHops: ["10.0.0.3"] }] })];
+  const card = { name: "eth1", addresses: ["10.0.0.3"] };
+  expect(isLosing(cluster.speaker("c", { ...report, sessions, interfaces: [card] }))).toBeUndefined();
+  const interfaces = [{ ...card, unusable: "no-carrier" }];
+  expect(isLosing(cluster.speaker("c", { ...report, sessions, interfaces }))).toBe(true);
+});
+
+test("a Service loses requests until the router's hold timer has expired too", () => {
+  const lastError = {
+    at: now,
+    text: "NOTIFICATION sent: Hold Timer Expired (neither KEEPALIVE nor UPDATE for 90 s)",
+  };
+  const sessions = [session({ state: "Active", downSince: now, lastError })];
+  const cluster = afterStop({ pod: {}, isDead: false, state: "alive" }).speaker("c", {
+    ...report,
+    sessions,
+    routes: [],
+  });
+  expect(isLosing(cluster.pass(29_000))).toBe(true);
+  expect(isLosing(cluster.pass(2_000))).toBeUndefined();
 });

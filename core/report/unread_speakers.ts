@@ -6,6 +6,7 @@ import {
   type ClusterState,
   computed,
   matchingAdvertisements,
+  type OfState,
   peersOf,
   type SpeakerRefusal,
 } from "#core/cluster/mod.ts";
@@ -18,7 +19,7 @@ import { silentSpeakers } from "./speakers.ts";
  * The nodes whose speakers run but cannot be read. The other speakers show that by still hearing them. If no speaker can be read at
  * all, only Kubernetes shows it, and it needs up to a minute to notice a node without power.
  */
-const unreadNodes = computed((state) => {
+export const unreadNodes: OfState<readonly string[]> = computed((state) => {
   const { speakers, nodes, nodeVerdicts } = state;
   const unread =
     speakers.announcers.states().length > 0
@@ -58,7 +59,8 @@ export function unreadAtLayer2(state: ClusterState, address: string): string | u
   });
 }
 
-function unreadSender(state: ClusterState, service: string): string | undefined {
+/** A node that may have a route for the Service, and whose speaker runs but cannot be read. */
+export function unreadSender(state: ClusterState, service: string): string | undefined {
   if (state.basis || unreadNodes(state).length === 0) return undefined;
   const announced = announcedService(state, service);
   if (!announced || !isAdvertised(state, service, "bgpAdvertisements")) return undefined;

@@ -12,5 +12,5 @@
  */
 export { podOf } from "./election.ts";
 export { LeaseElector, type PodState } from "./lease_elector.ts";
-export { readLease } from "./record.ts";
+export { hasLeader, readLease } from "./record.ts";
 export { defaultLeaseMs, leaseMsMin, timingOf } from "./timing.ts";

@@ -1,7 +1,9 @@
 import type { V1LeaseSpec } from "@kubernetes/client-node";
+import * as v from "valibot";
 import { textsOf } from "#core/config/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Json, KubeObject, OwnerReference } from "../types.ts";
+import { timingOf } from "./timing.ts";
 
 /** The content of a Lease (coordination.k8s.io/v1). Its times stay texts, because they are only shown. */
 export interface LeaseRecord {
@@ -42,6 +44,25 @@ export function readLease(object: KubeObject): LeaseRecord {
     podUid: ofHolder(holderPodAnnotation),
     publishError: ofHolder(publishErrorAnnotation),
   };
+}
+
+/** The API server gives both the time of a write and the present time in whole seconds. */
+const roundingMs = 2_000;
+
+/** The time of the last write, to a second. The API server's record of it does not depend on the holder's clock. */
+function writtenAt(object: KubeObject): WallMs {
+  const entries = v.parse(
+    v.fallback(v.array(v.object({ time: v.string() })), []),
+    object.metadata.managedFields,
+  );
+  const times = [readLease(object).renewTime, ...entries.map(({ time }) => time)];
+  return Math.max(...times.map((time) => Date.parse(time) || 0));
+}
+
+/** Whether the holder may still lead. It stops at its renewal deadline, which comes before the Lease expires. */
+export function hasLeader(object: KubeObject, now: WallMs): boolean {
+  const { holder, durationMs } = readLease(object);
+  return holder !== "" && now < writtenAt(object) + timingOf(durationMs).renewDeadlineMs + roundingMs;
 }
 
 /** The metadata that a write changes; `owner`: the Lease is deleted with it. */

@@ -184,13 +184,41 @@ export function countedSliceView(object: KubeObject): EndpointSliceView {
   });
   const unready = slice.endpoints.filter(({ canServe, isTerminating }) => !canServe || isTerminating);
   const ports = serving.length > 0 ? readShape(slicePortsSchema, object).ports : none;
+  const compact = byNode(slice, new Set(unready.map(({ nodeName }) => nodeName)));
   return {
-    ...byNode(slice, new Set(unready.map(({ nodeName }) => nodeName))),
+    ...compact,
+    endpoints: withHints(compact.endpoints, slice, object),
     servedPorts: sharedValue(serving[0] === ciliumEndpoint ? [anyPort] : ports.map(portKey)),
     port: ports[0]?.port ?? undefined,
     servingAddresses: serving.join(),
     servingPods: pods.join() || undefined,
   };
+}
+
+const hintsSchema = v.object({
+  endpoints: listOf({
+    hints: objectOf({ forNodes: listOf({ name: v.string() }), forZones: listOf({ name: v.string() }) }),
+  }),
+});
+
+function withHints(
+  compact: readonly EndpointView[],
+  slice: EndpointSliceView,
+  object: KubeObject,
+): readonly EndpointView[] {
+  const hinted = readShape(hintsSchema, object).endpoints.flatMap(({ hints }, index) => {
+    const { canServe, isTerminating, nodeName } = slice.endpoints[index] ?? {};
+    if (!hints || !canServe || isTerminating) return [];
+    const [nodes = [], zones = []] = [hints.forNodes, hints.forZones].map((all) =>
+      all.map(({ name }) => name),
+    );
+    return { nodeName, hints: { nodes, zones } };
+  });
+  if (hinted.length === 0) return compact;
+  const byName = Map.groupBy(hinted, ({ nodeName }) => nodeName);
+  return sharedValue(
+    compact.map((each) => ({ ...each, hints: byName.get(each.nodeName)?.map(({ hints }) => hints) })),
+  );
 }
 
 /** An endpoint counts if it has an address; the address itself does not matter. */

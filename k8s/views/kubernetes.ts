@@ -53,6 +53,7 @@ const serviceSchema = v.object({
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     internalTrafficPolicy: text,
     publishNotReadyAddresses: flag,
+    sessionAffinity: text,
     selector: textMap,
     ports: listOf({
       name: text,
@@ -95,6 +96,7 @@ export function serviceView(object: KubeObject): VersionedService {
         port,
         nodePort: nodePort || undefined,
         targetName: (typeof targetPort === "string" && targetPort) || undefined,
+        targetPort: typeof targetPort === "number" && targetPort !== port ? targetPort : undefined,
       })),
     ),
     ingress,
@@ -108,6 +110,7 @@ export function serviceView(object: KubeObject): VersionedService {
     statusWriter: isKept && statusWriterOf(object) === "other" ? "other" : undefined,
     isInternalLocal: spec.internalTrafficPolicy === "Local" || undefined,
     publishesNotReady: spec.publishNotReadyAddresses || undefined,
+    hasSessionAffinity: spec.sessionAffinity === "ClientIP" || undefined,
   };
 }
 

@@ -14,7 +14,7 @@ test("the overview tells an incident, and its page has the precision and what pr
 
 test("a Service's share counts only the time that was observed", async () => {
   expect(seen((await page("/services/shop/web-1")).html)).toMatch(
-    /Last 24 hours 95.54% answered .* Last 7 days 99.38% answered .* Last 16 d 16 h/,
+    /Last 24 hours 95.54% without an outage .* Last 7 days 99.38% without an outage .* Last 16 d 16 h/,
   );
 });
 

@@ -73,7 +73,16 @@ test("a node with a network fault does not count as working", async () => {
   const world = makeWorld(smallSize);
   expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 3 / 3");
   const params = { node: "node1", interface: "eth1", subnet: "192.0.2.0/24" };
-  world.speakers[0].networkFault = { why: { code: "network.no-carrier", params } };
+  const networkFault = { why: { code: "network.no-carrier", params } };
+  Object.assign(world.speakers[0], { condition: "faulty", networkFault });
   expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 2 / 3 1 with a network fault");
   expect(seen((await page("/speakers", {}, world)).html)).toContain("Network fault");
+});
+
+test("nodes that the controller cannot read count neither as working nor as failed", async () => {
+  const world = makeWorld(smallSize);
+  Object.assign(world.speakers[0], { condition: "unknown", answers: false });
+  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 2 / 2 1 unknown");
+  for (const speaker of world.speakers) Object.assign(speaker, { condition: "unknown", answers: false });
+  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes ? / 3 3 unknown");
 });

@@ -9,7 +9,7 @@ import { Age, Mark } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type ListQuery, listPath, peerPath } from "./paths.ts";
 import { ownNamespace, t } from "./reader.ts";
-import { SessionTable, sessionTone, stateSince } from "./sessions.tsx";
+import { SessionTable, sessionMark, stateSince } from "./sessions.tsx";
 
 export interface BgpProps {
   /** The nodes on this page of the matrix, and their sessions. */
@@ -80,7 +80,7 @@ function MatrixCell({ session }: { session: BgpSessionRow | undefined }) {
   const isUp = session.state === "Established";
   return (
     <td data-state={session.state}>
-      <Mark tone={sessionTone(session.state)} word={session.state} />
+      <Mark {...sessionMark(session)} />
       <span class="number muted">
         <Age at={stateSince(session)} />
         {isUp ? ` · ${t("bgp.prefixesShort", { count: session.prefixesSent })}` : null}

@@ -43,10 +43,8 @@ export function PastSection({ past, isUnchecked }: { past: Past; isUnchecked?: b
           <figure>
             <figcaption>
               <span>{periodText(availability, words)}</span>
-              {service && (
-                <strong class="number">
-                  {t(isUnchecked ? "past.announced" : "past.answered", { share: upShare(availability) })}
-                </strong>
+              {service && availability.upMs + availability.partlyMs + availability.downMs > 0 && (
+                <strong class="number">{t("past.share", { share: upShare(availability) })}</strong>
               )}
               <span class="muted">{availabilityText(availability, words)}</span>
             </figcaption>

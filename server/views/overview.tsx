@@ -10,7 +10,7 @@ import type {
   Overview,
   ServiceQuery,
 } from "#core/report/mod.ts";
-import { downCount, topics } from "#core/report/shapes/mod.ts";
+import { downCount, sessionCondition, topics } from "#core/report/shapes/mod.ts";
 import { ForecastCard, ForecastSection } from "./forecast.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
@@ -118,13 +118,12 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
         {t(`figures.${label}`, { count })}
       </a>
     );
-  const up = sessions.filter((session) => session.state === "Established").length;
-  const working = speakers.filter(
-    ({ answers, isUnread, failsCheck, networkFault }) =>
-      (answers || isUnread) && !failsCheck && !networkFault,
-  ).length;
+  const byCondition = Object.groupBy(speakers, ({ condition }) => condition);
+  const [working = 0, off = 0, unknown = 0] = [byCondition.working, byCondition.off, byCondition.unknown].map(
+    (all) => all?.length,
+  );
+  const { up = [], unknown: unknownSessions = [] } = Object.groupBy(sessions, sessionCondition);
   const faulty = speakers.filter(({ networkFault }) => networkFault).length;
-  const off = speakers.filter(({ isOff }) => isOff).length;
   const drained = speakers.filter(({ isDraining }) => isDraining).length;
   return (
     <dl class="figures">
@@ -144,7 +143,7 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>
         )}
       </Figure>
-      <Figure term={t("figures.nodes")} of={[working, speakers.length - off]}>
+      <Figure term={t("figures.nodes")} of={[working, speakers.length - off]} unknown={unknown}>
         {faulty > 0 && <a href="/speakers">{t("figures.networkFault", { count: faulty })}</a>}
         {off > 0 && (
           <a class="muted" href="/speakers">
@@ -153,7 +152,13 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
         )}
         {drained > 0 && <a href="/speakers">{t("figures.drained", { count: drained })}</a>}
       </Figure>
-      {sessions.length > 0 && <Figure term={t("figures.sessions")} of={[up, sessions.length]} />}
+      {sessions.length > 0 && (
+        <Figure
+          term={t("figures.sessions")}
+          of={[up.length, sessions.length]}
+          unknown={unknownSessions.length}
+        />
+      )}
     </dl>
   );
 }
@@ -161,15 +166,19 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
 interface FigureProps {
   term: Child;
   of: readonly [part: number, all: number];
+  /** The number of those about which nothing is known. They are left out of the fraction. */
+  unknown?: number;
   children?: Child;
 }
 
-function Figure({ term, of: [part, all], children }: FigureProps) {
+function Figure({ term, of: [part, all], unknown = 0, children }: FigureProps) {
   return (
     <Fact name={term}>
       <span class="figure">
-        {words.number(part)} <small>/ {words.number(all)}</small>
+        {unknown > 0 && unknown === all ? "?" : words.number(part)}{" "}
+        <small>/ {words.number(unknown < all ? all - unknown : all)}</small>
       </span>
+      {unknown > 0 && <span class="muted">{t("figures.unknown", { count: unknown })}</span>}
       {children}
     </Fact>
   );

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { AcceptedRoutes, PeerRoute, PeerSession, RoutePage } from "#core/report/mod.ts";
+import { sessionCondition } from "#core/report/shapes/mod.ts";
 import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { SessionStrip } from "./chart/past_strip.tsx";
@@ -57,15 +58,18 @@ function Facts({ sessions }: PeerProps) {
   const distinct = (values: readonly string[]) => [...new Set(values)];
   const total = (field: "prefixesSent" | "prefixesReceived") =>
     words.number(sessions.reduce((sum, session) => sum + session[field], 0));
-  const up = sessions.filter(({ state }) => state === "Established").length;
+  const { up = [], down = [], unknown = [] } = Object.groupBy(sessions, sessionCondition);
   const returnPools = distinct(sessions.flatMap((session) => session.returnPools ?? []));
   return (
     <dl class="facts">
       <Fact name={t("bgp.sessions")}>
-        <Mark
-          tone={up === sessions.length ? "good" : "critical"}
-          word={t("peer.established", { up, total: sessions.length })}
-        />
+        {unknown.length < sessions.length && (
+          <Mark
+            tone={down.length === 0 ? "good" : "critical"}
+            word={t("peer.established", { up: up.length, total: up.length + down.length })}
+          />
+        )}{" "}
+        {unknown.length > 0 && <Mark tone="idle" word={t("figures.unknown", { count: unknown.length })} />}
       </Fact>
       <Fact name={t("column.address")} kind="address">
         <FirstNames names={distinct(sessions.map(({ address }) => address))} />

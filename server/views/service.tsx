@@ -93,7 +93,10 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
       </Fact>
       <Fact name={t("column.shares")}>{service.shares && <ShareList shares={service.shares} />}</Fact>
       <Fact name={t("column.owner")}>{service.owner && `${service.owner.by} ${service.owner.name}`}</Fact>
-      <Fact name={t("column.ports")}>{service.ports.join(", ")}</Fact>
+      <Fact name={t("column.ports")}>
+        {service.ports.map((port, index) => portText(port, service.targetPorts?.[index])).join(", ")}
+      </Fact>
+      <Fact name={t("service.selector")}>{service.selector}</Fact>
       <Fact name={t("column.endpoints")} kind="number">
         {words.number(service.endpointsReady)}
       </Fact>
@@ -103,4 +106,9 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
       </Fact>
     </dl>
   );
+}
+
+/** Such as "80/TCP → 8080". */
+function portText(port: string, target: string | undefined): string {
+  return target === undefined || port.startsWith(`${target}/`) ? port : `${port} → ${target}`;
 }

@@ -21,7 +21,7 @@ export function ServiceCheck({ service: { namespace, name, tries = [] } }: { ser
     <section aria-labelledby="check-title">
       <div class="title">
         <h2 id="check-title">{t("check.title")}</h2>
-        {may("patch", target) ? (
+        {may("patch", target) && tries.some(({ why }) => why.code !== "proof.safe-mode") ? (
           <form class="inline" method="post" action="/apply">
             <HiddenFields fields={{ change: JSON.stringify(change), done: "probe" }} />
             <button type="submit">{t("check.now")}</button>

@@ -2,6 +2,7 @@
 
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
+import { type SessionCondition, sessionCondition } from "#core/report/shapes/mod.ts";
 import { Bfd } from "./bfd.tsx";
 import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, type ListColumn, ListTable } from "./parts/table.tsx";
@@ -64,14 +65,18 @@ type CommonColumn = "state" | "since" | "prefixes" | "bfd" | "lastError";
 /** The columns that a peer's page has too. */
 export function sessionColumns(): Record<CommonColumn, ListColumn<BgpSessionRow>> {
   return {
-    state: column.state(t("column.state"), 9, ({ state }) => <Mark tone={sessionTone(state)} word={state} />),
+    state: column.state(t("column.state"), 9, (row) => <Mark {...sessionMark(row)} />),
     since: column.number(t("column.since"), 7, (row) => <Age at={stateSince(row)} />),
-    prefixes: column.number(t("bgp.prefixes"), 9, (row) => (
-      <>
-        {words.number(row.prefixesSent)} / {words.number(row.prefixesReceived)}
-        <FamilyCounts session={row} />
-      </>
-    )),
+    prefixes: column.number(t("bgp.prefixes"), 9, (row) =>
+      row.isUnknown ? (
+        "?"
+      ) : (
+        <>
+          {words.number(row.prefixesSent)} / {words.number(row.prefixesReceived)}
+          <FamilyCounts session={row} />
+        </>
+      ),
+    ),
     bfd: column.text(t("bgp.bfd"), 10, (row) => <Bfd session={row} />),
     lastError: column.long(t("bgp.lastError"), "rest", (row) => <ErrorAgo session={row} />),
   };
@@ -96,9 +101,15 @@ function endpoint({ address, port, isWaiting }: BgpSessionRow): string {
 }
 
 /** The state names of RFC 4271 are the same in both languages; the shape distinguishes up, connecting and down. */
-export function sessionTone(state: BgpSessionRow["state"]): Tone {
-  if (state === "Established") return "good";
-  return state === "OpenSent" || state === "OpenConfirm" ? "warning" : "critical";
+export function sessionMark(session: BgpSessionRow): { tone: Tone; word: string } {
+  const { state } = session;
+  const isConnecting = state === "OpenSent" || state === "OpenConfirm";
+  const marks: Record<SessionCondition, { tone: Tone; word: string }> = {
+    up: { tone: "good", word: state },
+    down: { tone: isConnecting ? "warning" : "critical", word: state },
+    unknown: { tone: "idle", word: t("state.unknown") },
+  };
+  return marks[sessionCondition(session)];
 }
 
 /** When the session came up, or when it was lost: a failed attempt to connect does not reset the time. */

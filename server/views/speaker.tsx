@@ -1,7 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Child } from "hono/jsx";
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { Forecast, HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
+import { hasReport, type ReportedSpeaker } from "#core/report/shapes/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
@@ -15,7 +17,7 @@ import { speakerPath, whatIfPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
 import { SpeakerMembers, SpeakerRing } from "./speaker_ring.tsx";
 import { DrainedConnections, SpeakerInterfaces, SpeakerTraffic } from "./speaker_traffic.tsx";
-import { SpeakerState } from "./speakers.tsx";
+import { reported, SpeakerState } from "./speakers.tsx";
 
 const regionId = "speaker";
 
@@ -25,12 +27,21 @@ interface SpeakerProps {
   history: readonly HistoryRow[];
 }
 
+const reportNotes: Record<SpeakerDetail["report"], (speaker: SpeakerDetail) => Child> = {
+  current: () => null,
+  last: ({ lastSeen = 0 }) => (
+    <p class="lead">{t("speaker.lastReport", { duration: words.duration(now() - lastSeen) })}</p>
+  ),
+  none: () => <p class="lead">{t("speaker.noReport")}</p>,
+};
+
 export function SpeakerRegion(props: SpeakerProps) {
   const { speaker, history } = props;
   const failure = speaker.delivery?.failure;
   return (
     <div {...region(regionId, speakerPath(speaker.node), ["speakers", "layer2", "history"])} class="stack">
       <Facts speaker={speaker} />
+      {reportNotes[speaker.report](speaker)}
       {speaker.networkFault && (
         <p>
           <strong>{t("speaker.networkFault")}:</strong> {words.headline(speaker.networkFault.why)}.
@@ -59,16 +70,19 @@ export function SpeakerRegion(props: SpeakerProps) {
       <TrafficCharts series={speaker.throughput} />
       <Maintenance {...props} />
       <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} />
-      <SpeakerTraffic speaker={speaker} />
-      <SpeakerInterfaces speaker={speaker} />
-      <SpeakerRing ring={speaker.ring} />
-      <SpeakerMembers speaker={speaker} />
+      {hasReport(speaker) && (
+        <>
+          <SpeakerTraffic speaker={speaker} />
+          <SpeakerInterfaces speaker={speaker} />
+          <SpeakerRing speaker={speaker} />
+          <SpeakerMembers speaker={speaker} />
+        </>
+      )}
     </div>
   );
 }
 
 function Facts({ speaker }: { speaker: SpeakerDetail }) {
-  const { facts } = speaker;
   return (
     <dl class="facts">
       <Fact name={t("column.state")}>
@@ -76,26 +90,31 @@ function Facts({ speaker }: { speaker: SpeakerDetail }) {
       </Fact>
       <Fact name={t("speakers.pod")}>{speaker.pod}</Fact>
       <Fact name={t("speakers.address")}>{speaker.address}</Fact>
-      <Fact name={t("nav.layer2")}>{words.number(speaker.announcedLayer2)}</Fact>
-      <Fact name={t("nav.bgp")}>{words.number(speaker.announcedBgp)}</Fact>
+      <Fact name={t("nav.layer2")}>{reported(speaker, speaker.announcedLayer2)}</Fact>
+      <Fact name={t("nav.bgp")}>{reported(speaker, speaker.announcedBgp)}</Fact>
       <Fact name={t("speakers.version")}>{speaker.version ?? "–"}</Fact>
-      {facts === undefined ? (
-        <Fact name={t("speaker.facts")} isWide>
-          {t("speaker.factsNone")}
-        </Fact>
-      ) : (
+      {hasReport(speaker) && <ReportedFacts speaker={speaker} />}
+    </dl>
+  );
+}
+
+function ReportedFacts({ speaker: { facts, report } }: { speaker: ReportedSpeaker }) {
+  if (!facts) return null;
+  return (
+    <>
+      <Fact name={t("speaker.flaps")}>{t("peer.outages", { count: facts.flaps })}</Fact>
+      {report === "current" && (
         <>
           <Fact name={t("speaker.stable")} kind="number">
             <Age at={facts.stableSince} />
           </Fact>
-          <Fact name={t("speaker.flaps")}>{t("peer.outages", { count: facts.flaps })}</Fact>
           <Fact name={t("speaker.standsInFor")}>{facts.standsInFor}</Fact>
           <Fact name={t("speaker.answering")}>
             {facts.isAnswering ? t("speaker.yes") : <Mark tone="critical" word={t("speaker.no")} />}
           </Fact>
         </>
       )}
-    </dl>
+    </>
   );
 }
 
@@ -121,7 +140,7 @@ function Maintenance(props: SpeakerProps) {
         </a>
       </div>
       <pre>{drainCommand(props.speaker)}</pre>
-      <DrainedConnections speaker={props.speaker} />
+      {hasReport(props.speaker) && <DrainedConnections speaker={props.speaker} />}
       {cordonLimit && !isDraining && !stillReceives ? (
         <p class="muted">{words.reason(cordonLimit)}.</p>
       ) : null}

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
-import type { SpeakerDetail } from "#core/report/mod.ts";
+import type { ReportedSpeaker } from "#core/report/mod.ts";
 import { Fact, Notice, Section } from "./parts/blocks.tsx";
 import { Age, Mark, plainLink, SpeakerLink, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -9,7 +9,7 @@ import { speakerPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
 /** The speaker's part in the ring: its watchers, the nodes it watches, and the failures it found. */
-export function SpeakerRing({ ring }: { ring: RingSummary | undefined }) {
+export function SpeakerRing({ speaker: { ring } }: { speaker: ReportedSpeaker }) {
   return (
     <Section name="ring" title={t("speaker.ring")}>
       {ring === undefined ? (
@@ -81,7 +81,7 @@ const harm: Record<SpeakerMember["state"], number> = { dead: 0, left: 1, alive: 
 const shownMax = 50;
 
 /** The other speakers as this one sees them: state, source of the state, and round-trip time. */
-export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: SpeakerDetail }) {
+export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: ReportedSpeaker }) {
   const sorted = fellows.toSorted((a, b) => harm[a.state] - harm[b.state]);
   return (
     <ListTable<SpeakerMember>

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { AddressTraffic, SpeakerInterface } from "#core/cluster/mod.ts";
-import type { SpeakerDetail } from "#core/report/mod.ts";
+import type { ReportedSpeaker } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/messages/mod.ts";
 import { MarkLine } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
@@ -9,7 +9,7 @@ import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
 interface Props {
-  speaker: SpeakerDetail;
+  speaker: ReportedSpeaker;
 }
 
 /** What a drain does to open connections, or how many still depend on the drained node. */
@@ -25,6 +25,7 @@ export function DrainedConnections({ speaker }: Props) {
     return <MarkLine kind="calm" tone={connections === 0 ? "good" : "warning"} word={word} />;
   }
   if (isDraining) return null;
+  if (speaker.isInSafeMode) return <p class="muted">{t("speaker.drainInSafeMode")}</p>;
   return (
     <p class="muted">
       {keepConnectionsMs
@@ -55,7 +56,7 @@ export function SpeakerTraffic({ speaker: { traffic = [] } }: Props) {
 }
 
 /** The node's interfaces, and why some are not used. */
-export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: SpeakerDetail }) {
+export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: ReportedSpeaker }) {
   return (
     <ListTable<SpeakerInterface>
       section="interfaces"

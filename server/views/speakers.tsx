@@ -63,9 +63,9 @@ function SpeakerTable({ speakers }: { speakers: SpeakerRow[] }) {
           </td>
         )),
         column.address(t("speakers.address"), 12, ({ address }) => address),
-        column.number(t("nav.layer2"), 7, (row) => words.number(row.announcedLayer2)),
-        column.number(t("nav.bgp"), 6, (row) => words.number(row.announcedBgp)),
-        column.number(t("speakers.sessions"), 8, (row) => `${row.sessionsUp} / ${row.sessionsTotal}`),
+        column.number(t("nav.layer2"), 7, (row) => reported(row, row.announcedLayer2)),
+        column.number(t("nav.bgp"), 6, (row) => reported(row, row.announcedBgp)),
+        column.number(t("speakers.sessions"), 8, (row) => reported(row, row.sessionsUp, row.sessionsTotal)),
         column.number(t("speakers.members"), 9, (row) => <Members speaker={row} />),
         column.text(t("speakers.version"), 8, ({ version }) => version ?? "–"),
         column.number(t("speakers.uptime"), 8, (row) => <Age at={row.startedAt} />),
@@ -74,9 +74,15 @@ function SpeakerTable({ speakers }: { speakers: SpeakerRow[] }) {
   );
 }
 
+/** Formats the counts of a speaker's report. They are 0 in the row of a speaker that cannot be read. */
+export function reported({ condition }: SpeakerRow, ...counts: number[]): string {
+  return condition === "unknown" ? "?" : counts.map(words.number).join(" / ");
+}
+
 /** Number of other speakers that it considers alive; the title has the source of their state. */
-function Members({ speaker: { members, membersBy } }: { speaker: SpeakerRow }) {
-  if (membersBy === undefined) return <>{words.number(members)}</>;
+function Members({ speaker }: { speaker: SpeakerRow }) {
+  const { members, membersBy } = speaker;
+  if (membersBy === undefined) return <>{reported(speaker, members)}</>;
   return <span title={t("speakers.by", membersBy)}>{words.number(members)}</span>;
 }
 
@@ -105,7 +111,7 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
   }
   return (
     <>
-      <Mark tone="critical" word={t("speakers.silent")} />
+      <Mark tone={speaker.condition === "unknown" ? "warning" : "critical"} word={t("speakers.silent")} />
       {speaker.lastSeen === undefined ? (
         <span class="muted"> {t("speakers.neverSeen")}</span>
       ) : (
@@ -121,7 +127,7 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
 
 /** How the speakers watch each other: whether failures are detected at once, and whether the extras are in force. */
 export function Membership({ summary }: { summary: MembershipSummary }) {
-  const { extras, ringBlocked, takeover } = summary;
+  const { extras, ringBlocked, takeover, unread } = summary;
   const [first] = ringBlocked;
   const well = (text: string) => <MarkLine tone="good" word={`${t("membership.well")}:`} text={text} />;
   const unwell = (tone: "warning" | "info", nodes: readonly string[], text: string) => [
@@ -138,7 +144,9 @@ export function Membership({ summary }: { summary: MembershipSummary }) {
               blocked,
               t("membership.blocked", { count: blocked.length, port: String(first.port) }),
             )
-          : well(t("membership.calm"))}
+          : unread
+            ? unwell("info", unread, t("membership.unread", { count: unread.length }))
+            : well(t("membership.calm"))}
         {takeover === undefined ? null : (
           <p>
             <Mark
@@ -151,7 +159,7 @@ export function Membership({ summary }: { summary: MembershipSummary }) {
           </p>
         )}
         {extras.inForce
-          ? well(t("membership.extrasOn"))
+          ? !unread && well(t("membership.extrasOn"))
           : unwell("info", extras.silent, t("membership.extrasOff", { count: extras.silent.length }))}
       </div>
     </Section>

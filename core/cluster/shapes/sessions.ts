@@ -143,6 +143,8 @@ export const sessionSchema = v.object({
   hasWorked: v.optional(
     about("The session is down, but was established before with the present settings", flag),
   ),
+  /** The controller fills this field. */
+  isUnknown: v.optional(about("The controller cannot read the speaker, so `state` says nothing", flag)),
   capabilities: list(text, 64),
   lacksGracefulRestart: v.optional(
     about("The BGPPeer asks for graceful restart, and the router did not agree", flag),

@@ -1,4 +1,11 @@
-import { familyNames, parseAddresses, rangeContains } from "#core/net/mod.ts";
+import {
+  familyNames,
+  type IpAddress,
+  parseAddresses,
+  parsePrefix,
+  prefixContains,
+  rangeContains,
+} from "#core/net/mod.ts";
 import type { Config } from "../types.ts";
 import type { ConfigFinding } from "./types.ts";
 
@@ -29,5 +36,19 @@ export function concernsService(
   const [, index] = /^spec\.addresses\[(\d+)\]$/.exec(path) ?? [];
   if (index === undefined) return true;
   const range = config.pools.find((pool) => pool.name === name)?.ranges[Number(index)];
-  return parseAddresses(addresses).some((address) => range && rangeContains(range, address));
+  return parseAddresses(addresses).some(
+    (address) => range && rangeContains(range, address) && isInFaultyPart(address, why),
+  );
+}
+
+/** A finding about a range is about its part in `subnet`, or about its parts that are not `inside` a subnet. */
+function isInFaultyPart(
+  address: IpAddress,
+  { params: { subnet, inside = "" } }: ConfigFinding["why"],
+): boolean {
+  const isIn = (text: string): boolean => {
+    const prefix = parsePrefix(text);
+    return prefix !== undefined && prefixContains(prefix, address);
+  };
+  return subnet === undefined ? !String(inside).split(",").some(isIn) : isIn(String(subnet));
 }

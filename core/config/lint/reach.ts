@@ -155,7 +155,8 @@ function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean
   const overlapping = reach.subnets.filter((subnet) => rangesOverlap(subnet.range, range));
   const outside = firstGap(range, overlapping);
   if (outside && !isRouted && !reach.isPartial) {
-    const params = { range: formatRange(outside) };
+    const inside = [...new Set(overlapping.map(({ prefix }) => formatPrefix(prefix)))].join();
+    const params = { range: formatRange(outside), ...(inside && { inside }) };
     const others = reach.otherSubnets.filter((subnet) => rangeContains(subnet.range, outside.first));
     // Interfaces without an address do not show which subnet their link has.
     const hasAddress = reach.subnets.some(

@@ -64,8 +64,12 @@ function unmetForeignRequest({ service, addresses, annotations }: ServiceFacts):
   return [finding("Service", service, `metadata.annotations["${name}"]`, why)];
 }
 
-/** Another load balancer has given it an address of our pools. */
+/** No load balancer serves the Service's class, or another one has given it an address of our pools. */
 function ofOtherClass({ pools }: Config, { service, foreign }: ServiceFacts): ConfigFinding[] {
+  if (foreign?.isUnserved) {
+    const why = reason("lint.unserved-class", { class: foreign.loadBalancerClass || "none" });
+    return [finding("Service", service, "spec.loadBalancerClass", why)];
+  }
   for (const address of foreign?.ingress ?? []) {
     const pool = poolAround(pools, address);
     if (!pool) continue;

@@ -97,6 +97,11 @@ export interface ServiceFacts {
   readonly type?: string;
   /** The allocator's findings about settings that the addresses do not follow. */
   readonly unmet?: readonly Reason[];
-  /** Set if another load balancer serves it: its class, and the addresses in its status. */
-  readonly foreign?: { readonly loadBalancerClass: string; readonly ingress: readonly string[] };
+  /** Set if the Service has another class than ours: that class, and the addresses in its status. */
+  readonly foreign?: {
+    readonly loadBalancerClass: string;
+    readonly ingress: readonly string[];
+    /** No load balancer has given the Service an address or a host name in the time that they need. */
+    readonly isUnserved?: boolean;
+  };
 }

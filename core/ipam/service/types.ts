@@ -37,11 +37,11 @@ export interface ServiceView {
   readonly publishesNotReady?: true;
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;
-  /** `loadBalancerSourceRanges`, or else its annotation. Only speakers read this field and the next two. */
+  /** `loadBalancerSourceRanges`, or else its annotation. Only speakers read this field. */
   readonly sourceRanges?: readonly PrefixText[];
   /** `sessionAffinity: ClientIP`. */
   readonly hasSessionAffinity?: true;
-  /** By topology, two nodes may send one client to different endpoints. */
+  /** By topology, two nodes may send one client to different endpoints. Only speakers read this field. */
   readonly prefersEndpoints?: true;
   readonly selector: Readonly<Record<string, string>>;
   readonly ports: readonly {
@@ -51,6 +51,8 @@ export interface ServiceView {
     readonly nodePort?: number;
     /** `targetPort`, if that is a name. Only in the controller. */
     readonly targetName?: string;
+    /** `targetPort`, if that is another number than `port`. Only in the controller. */
+    readonly targetPort?: number;
   }[];
   /** The readable ones of `status.loadBalancer.ingress[].ip`, in order. */
   readonly ingress: readonly AddressText[];
@@ -77,6 +79,14 @@ export interface EndpointView {
   readonly isExternal?: true;
   /** This endpoint is ready, and another one on its node is not. Speakers do not read this field. */
   readonly hasUnready?: true;
+  /** The topology hints of each ready endpoint on the node, if any has some. Speakers do not read this field. */
+  readonly hints?: readonly EndpointHints[];
+}
+
+/** The nodes and the zones whose kube-proxy should prefer an endpoint. */
+export interface EndpointHints {
+  readonly nodes: readonly string[];
+  readonly zones: readonly string[];
 }
 
 /** The ready endpoints of one EndpointSlice. Only a speaker that avoids the Pods of dead nodes keeps them. */

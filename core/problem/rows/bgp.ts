@@ -9,6 +9,11 @@ const notInstalled = {
 } as const;
 const down = { ...reportedFault, kind: "session-down", severity: "critical", effect: "unannounced" } as const;
 
+const resetSession = {
+  en: "To remove the routes now, reset the node's BGP session on the router. With BFD, the router notices the next failure within a second",
+  ko: "경로를 지금 제거하려면 라우터에서 이 노드의 BGP 세션을 재설정하세요. BFD를 사용하면 라우터가 다음 장애를 1초 안에 감지합니다",
+};
+
 export const bgpRows = {
   "bgp.session-down": {
     ...down,
@@ -78,14 +83,36 @@ export const bgpRows = {
       ko: "경로를 더 빨리 제거하려면 라우터에서 이 노드의 BGP 세션을 재설정하세요",
     },
   },
+  "bgp.held-routes": {
+    ...reportedFault,
+    kind: "session-down",
+    severity: "critical",
+    effect: "some-requests",
+    text: {
+      en: "routers may still send requests to {node}, which they cannot reach. Without BFD, the routers of {peers} keep its routes until their hold timers expire, at the latest at {until}",
+      ko: "연결되지 않는 {node} 노드로 라우터가 요청을 계속 보낼 수 있습니다. BFD가 없으면 {peers} 피어의 라우터는 홀드 타이머가 만료될 때까지, 늦어도 {until}까지 경로를 유지합니다",
+    },
+    remedy: resetSession,
+  },
+  "bgp.cut-off-routes": {
+    ...reportedFault,
+    kind: "session-down",
+    severity: "critical",
+    effect: "some-requests",
+    text: {
+      en: "routers may still send requests to interface {interface} of {node}, which does not work. Without BFD, they keep its routes until their hold timers expire",
+      ko: "동작하지 않는 {node} 노드의 {interface} 인터페이스로 라우터가 요청을 계속 보낼 수 있습니다. BFD가 없으면 라우터는 홀드 타이머가 만료될 때까지 경로를 유지합니다",
+    },
+    remedy: resetSession,
+  },
   "bgp.no-graceful-restart": {
     ...reportedFault,
     kind: "no-graceful-restart",
     severity: "warning",
     effect: "none",
     text: {
-      en: "BGPPeer {peer} asks for graceful restart, but the router did not negotiate it with {nodes}. A speaker's restart withdraws its routes and breaks connections",
-      ko: "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고 연결이 끊깁니다",
+      en: "BGPPeer {peer} asks for graceful restart, but the router did not negotiate it with {nodes}. A speaker's restart withdraws its routes, and breaks the connections that no other node forwards",
+      ko: "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고, 다른 노드가 전달하지 않는 연결은 끊깁니다",
     },
     remedy: {
       en: "Enable graceful restart helper mode on the router",
@@ -99,8 +126,8 @@ export const bgpRows = {
     effect: "none",
     action: "remedy.graceful-restart",
     text: {
-      en: "BGPPeer {peer} has no graceful restart, so each update of the speakers breaks open connections. A speaker withdraws its routes when it restarts",
-      ko: "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 경로가 철회되고 열려 있는 연결이 끊어집니다",
+      en: "BGPPeer {peer} has no graceful restart, so each update of the speakers breaks open connections. A speaker withdraws its routes when it restarts, and not all other nodes can forward its connections",
+      ko: "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 열려 있는 연결이 끊어집니다. 스피커는 재시작할 때 경로를 철회하며, 그 연결을 전달하지 못하는 노드가 있습니다",
     },
     remedy: {
       en: "Set spec.enableGracefulRestart: true. If the field is already set to false, delete and recreate the BGPPeer. The change resets the sessions once",

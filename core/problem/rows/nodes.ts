@@ -44,6 +44,19 @@ export const nodeRows = {
       ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다. 일부러 끈 노드라면 노드에 metallb.io/ignore-findings=speaker.silent 애너테이션을 붙이세요",
     },
   },
+  "speaker.all-silent": {
+    ...unread,
+    severity: "critical",
+    explains: ["speaker.silent", "speaker.ready-but-silent"],
+    text: {
+      en: "the controller reaches no speaker, so the state of the nodes and Services is unknown. The speakers' Pods are ready, and they announce and fail over without the controller",
+      ko: "컨트롤러가 어떤 스피커에도 도달하지 못해 노드와 서비스의 상태를 알 수 없습니다. 스피커 파드는 준비 상태이며, 컨트롤러 없이도 광고와 장애 조치를 계속합니다",
+    },
+    remedy: {
+      en: "Check the network of the controller's Pod and its node, and the network policies and firewalls for TCP port 7472 of the nodes",
+      ko: "컨트롤러 파드와 그 노드의 네트워크, 그리고 노드의 TCP 7472 포트에 대한 네트워크 정책과 방화벽을 확인하세요",
+    },
+  },
   "speaker.token-missing": {
     ...unread,
     severity: "warning",

@@ -97,18 +97,6 @@ export const serviceRows = {
       ko: "컨트롤러가 status를 바로잡으므로 컨트롤러가 실행 중인지 확인하세요. 값이 다시 나타나면 status.loadBalancer를 쓰는 다른 프로그램을 중지하세요",
     },
   },
-  "announce.no-endpoints": {
-    ...fault,
-    kind: "no-announcer",
-    severity: "warning",
-    effect: "unannounced",
-    isRepeated: true,
-    text: { en: "the Service has no endpoint that is ready", ko: "서비스에 준비된 엔드포인트가 없습니다" },
-    remedy: {
-      en: "Check the Service's spec.selector, and that its Pods are ready. If the Service may be scaled to zero, annotate it with metallb.io/ignore-findings=announce.no-endpoints",
-      ko: "서비스의 spec.selector와 파드의 준비 상태를 확인하세요. 파드가 0개여도 된다면 metallb.io/ignore-findings=announce.no-endpoints 애너테이션을 붙이세요",
-    },
-  },
   "service.partial": {
     ...reportedFault,
     kind: "service-partial",
@@ -314,6 +302,18 @@ export const serviceRows = {
     remedy: {
       en: "Recreate the Service with the class that metallb-ts handles, or remove the address from the pool",
       ko: "서비스를 metallb-ts가 처리하는 클래스로 다시 만들거나 풀에서 주소를 빼세요",
+    },
+  },
+  "lint.unserved-class": {
+    ...objectFinding,
+    kind: "service-pending",
+    text: {
+      en: "the Service has no address, and metallb-ts ignores it, because its loadBalancerClass is {class}. No other load balancer has given it an address",
+      ko: "서비스에 주소가 없고, loadBalancerClass 값이 {class}이므로 metallb-ts는 이 서비스를 무시합니다. 다른 로드 밸런서도 주소를 할당하지 않았습니다",
+    },
+    remedy: {
+      en: "The class cannot be changed, so delete the Service and create it again without spec.loadBalancerClass. If metallb-ts runs with --lb-class, set that class instead",
+      ko: "클래스는 바꿀 수 없으므로 서비스를 삭제한 뒤 spec.loadBalancerClass 없이 다시 만드세요. metallb-ts를 --lb-class로 실행한다면 그 클래스를 지정하세요",
     },
   },
   "lint.local-without-selector": {

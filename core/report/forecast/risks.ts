@@ -15,11 +15,13 @@ import {
 import { isSentTo } from "#core/config/mod.ts";
 import { wouldExceedSafetyLimit } from "#core/pod_readiness/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
+import { chosenPods } from "../chosen_pods.ts";
 import { avoidsDeadNodes, deadNodes, isSteered } from "../dead_pods.ts";
 import { announcedService } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
 import { offNodes } from "../off_nodes.ts";
 import { grouped } from "../problems/detected.ts";
+import { defaultHoldSeconds, routerTimeouts } from "../router_timeouts.ts";
 import type { ExcludedNodes, FailureCost, ForecastCause } from "../shapes/forecast.ts";
 import { sharedService } from "../shares.ts";
 import { membership } from "../speakers.ts";
@@ -47,7 +49,6 @@ const secondsUntil = {
   notReady: 55,
   /** Until Kubernetes has noticed the death, and a Pod's toleration of 300 s is over. */
   replaced: 355,
-  holdTimeEnds: 90,
 } as const;
 
 const absentNodes = computed((state) => deadNodes(state).union(offNodes(state)));
@@ -148,10 +149,12 @@ export function podRisks(state: ClusterState, record: ServiceRecord, receivers?:
   const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(absentNodes(state))];
   const isLocal = receivers && state.allocations.view(record.key)?.externalTrafficPolicy === "Local";
   const isAvoided = receivers && isSteered(state, record.key) && areDeadPodsAvoided(state);
+  const hasHints = receivers && ready.some(({ hints }) => hints);
   return places.filter(Boolean).flatMap((node): Risk | [] => {
     if (places.length === 1) return onlyPodsRisk(state, record, node);
     if (isLocal)
       return receivers.includes(node) || !sharedService(state, record.key) ? [] : failover(state, node, true);
+    if (hasHints && !receivers?.some((each) => chosenPods(state, each, ready).includes(node))) return [];
     if (isAvoided && clusterOf(state).living.has(node)) return failover(state, node, true);
     const seconds = unreadySeconds(state, node, record.pods);
     return {
@@ -224,24 +227,7 @@ export function serviceRisks(state: ClusterState, record: ServiceRecord): Risk[]
 /** By node: when each of its routers notices its death. */
 const routerVerdicts = computed(
   ({ speakers, config }) =>
-    new Map(
-      speakers.announcers.states().map(({ node, sessions }) => [
-        node,
-        sessions
-          .filter(({ state }) => state === "Established")
-          .map(({ peer, bfd }) => {
-            const { bfdProfile, holdTimeMs = secondsUntil.holdTimeEnds * 1_000 } =
-              config.peers.find(({ name }) => name === peer) ?? {};
-            const profile =
-              bfd === "up" ? config.bfdProfiles.find(({ name }) => name === bfdProfile) : undefined;
-            const ms = profile
-              ? profile.detectMultiplier * profile.transmitIntervalMs
-              : holdTimeMs || Infinity;
-            return { peer, cause: profile ? "failover" : "no-bfd", seconds: Math.ceil(ms / 1_000) } as const;
-          })
-          .sort((a, b) => b.seconds - a.seconds),
-      ]),
-    ),
+    new Map(speakers.announcers.states().map((report) => [report.node, routerTimeouts(config, report)])),
 );
 
 function routeRisks(state: ClusterState, key: string, routing: readonly string[]): Risk[] {
@@ -251,7 +237,7 @@ function routeRisks(state: ClusterState, key: string, routing: readonly string[]
   const verdicts = routerVerdicts(state);
   const slowestOf = (node: string) => verdicts.get(node)?.find(({ peer }) => isSentTo(advertisements, peer));
   return grouped(routing, (node) => slowestOf(node)?.seconds).map((nodes) => {
-    const { cause = "no-bfd", seconds = secondsUntil.holdTimeEnds } = slowestOf(nodes[0]) ?? {};
+    const { cause = "no-bfd", seconds = defaultHoldSeconds } = slowestOf(nodes[0]) ?? {};
     return { nodes, cause, seconds, isPartial: true };
   });
 }

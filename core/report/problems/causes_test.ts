@@ -498,9 +498,73 @@ describe("a speaker that the controller cannot read", () => {
   test("is the only problem if no speaker can be read", () => {
     const cluster = unread("node1").silence("node2").silence("node3").pass(100_000);
     expect(new Set(overview(cluster.state).problems.map(({ code }) => code))).toEqual(
-      new Set(["speaker.silent"]),
+      new Set(["speaker.all-silent"]),
     );
   });
+});
+
+describe("a Service without a ready Pod", () => {
+  const selecting = (app) => ({ selector: { app } });
+  const withoutPods = (cluster, app = "web") => cluster.service("web", selecting(app), []).pass(10_000);
+  const serving = () => running([lan, l2]).service("web", selecting("web")).pass(60_000);
+  const whyOf = ({ state }, name = "web") => serviceDetail(state, `default/${name}`).problem?.why.code;
+  const read = (found) => ({ type: "workloads", byService: {}, withoutEndpoints: { "default/web": found } });
+
+  test("has a reason for each cause, and shows its selector", () => {
+    expect(whyOf(withoutPods(serving()))).toBe("endpoints.pods-gone");
+    expect(whyOf(withoutPods(serving().service("web", selecting("wbe")), "wbe"))).toBe(
+      "endpoints.selector-changed",
+    );
+    expect(whyOf(withoutPods(serving()).send(read({ hasPods: true })))).toBe("endpoints.not-ready");
+    const scaled = withoutPods(serving()).send(read({ hasPods: false, scaledToZero: "deployment/web" }));
+    expect(whyOf(scaled)).toBe("endpoints.no-replicas");
+    expect(serviceDetail(scaled.state, "default/web").selector).toBe("app=web");
+  });
+
+  test("shares no card with a Service that has another cause", () => {
+    const cluster = serving().service("shop", selecting("shop")).pass(60_000);
+    withoutPods(cluster.service("shop", selecting("shpo")).service("shop", selecting("shpo"), []));
+    const reasons = overview(cluster.state).problems.map(({ why }) => why.code);
+    expect(reasons.sort()).toEqual(["endpoints.pods-gone", "endpoints.selector-changed"]);
+  });
+
+  test("is named 20 s after its creation", () => {
+    const cluster = running([lan, l2]);
+    cluster.service("new", { ...selecting("nwe"), creationTimestampMs: cluster.state.now.wallMs }, []);
+    expect(whyOf(cluster.pass(15_000), "new")).toBeUndefined();
+    expect(whyOf(cluster.pass(6_000), "new")).toBe("endpoints.no-match");
+  });
+});
+
+test("the part of a range that is outside the subnet takes no Service down that is inside it", () => {
+  const announcing = (address) => (node) => ({
+    announcements: node === "node1" ? [announcement(address)] : [],
+  });
+  const inside = running([pool("192.0.2.250-192.0.3.9"), l2], announcing("192.0.2.250"));
+  expect(surfaces(inside)).toMatchObject({ reachable: 1, listedAsDown: 0, page: [true, undefined] });
+  const outside = running([pool("192.0.1.250-192.0.2.9"), l2], announcing("192.0.1.250"));
+  expect(surfaces(outside)).toMatchObject({ reachable: 0, listedAsDown: 1 });
+});
+
+test("a Service whose class nobody serves is named", () => {
+  const cluster = running([lan, l2], (node) => ({
+    announcements: node === "node1" ? [announcement("192.0.2.1")] : [],
+  }));
+  const ofClass = { loadBalancerClass: "nil", creationTimestampMs: cluster.state.now.wallMs };
+  cluster.service("orphan", ofClass).service("served", { ...ofClass, ingress: ["198.51.100.1"] });
+  expect(overview(cluster.pass(5_000).state).problems).toEqual([]);
+  expect(overview(cluster.pass(120_000).state).problems).toMatchObject([
+    { code: "lint.unserved-class", subject: "default/orphan" },
+  ]);
+});
+
+test("a restart is said to cut connections only if the nodes do not keep them", () => {
+  const objects = [routed, bgp(), peer("tor", {})];
+  const reasons = (reportOf) =>
+    overview(running(objects, reportOf).state).problems.map(({ why }) => why.code);
+  const takeover = { delayMs: 0, why: { code: "takeover.kept", params: {} } };
+  expect(reasons(() => sending)).toEqual(["bgp.restart-cuts"]);
+  expect(reasons(() => ({ ...sending, takeover }))).not.toContain("bgp.restart-cuts");
 });
 
 describe("a preview", () => {

@@ -54,6 +54,8 @@ export const nodeDetectors: readonly Detector[] = [
 
 const memberlistKey: Subject = { kind: "Cluster", name: "memberlist key" };
 
+const everySpeaker: Subject = { kind: "Cluster", name: "all speakers" };
+
 function node(name: string): Subject {
   return { kind: "Node", name };
 }
@@ -129,7 +131,7 @@ function ofSpeakers(state: ClusterState): Detected[] {
         why,
         text,
         since,
-        causes: [node(name), ...awaited],
+        causes: [node(name), ...awaited, everySpeaker],
       };
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
@@ -141,7 +143,11 @@ function ofSpeakers(state: ClusterState): Detected[] {
       .sort(compareNames)
       .map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
+  const all = state.speakers.all();
+  const isCutOff =
+    all.length > 1 && !hasStoppedPolling(state) && all.every((each) => each.silent && each.pod.ready);
   return [
+    ...(isCutOff && silent.length > 0 ? [problemOf("speaker.all-silent", everySpeaker)] : []),
     ...keys
       .slice(0, 1)
       .map(({ node, others }) =>

@@ -1,11 +1,19 @@
 /** Problems of BGPPeers and their routers. */
-import { type BgpSessionRow, type ClusterState, compareNames, reportOf } from "#core/cluster/mod.ts";
+import {
+  type BgpSessionRow,
+  byService,
+  type ClusterState,
+  compareNames,
+  reportOf,
+} from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
+import { routingNodes } from "../announcements.ts";
 import { deadNodes } from "../dead_pods.ts";
 import { importProblems } from "../routing.ts";
-import { namedNodes, sessionRows, silentSpeakers, whyOtherAs } from "../speakers.ts";
+import { sessionCondition } from "../shapes/speakers.ts";
+import { membership, namedNodes, sessionRows, silentSpeakers, whyOtherAs } from "../speakers.ts";
 import { hasStaleRoute, staleRoutes } from "../stale_routes.ts";
 import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
@@ -29,7 +37,7 @@ function nodesOf(sessions: readonly BgpSessionRow[]): string[] {
 /** One for each BGPPeer, and one for each session of a speaker that does not answer. */
 function sessionsDown(state: ClusterState): Detected[] {
   const down = sessionRows(state)
-    .filter((session) => session.state !== "Established")
+    .filter((session) => sessionCondition(session) === "down")
     .filter((session) => !isOnStandby(state, session) || whyOtherAs(session));
   const reported = down.filter(({ node }) => state.speakers.announcers.stateOf(node));
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
@@ -79,16 +87,28 @@ function awaitedSessions(state: ClusterState): Detected[] {
 
 function routesToDeadNodes(state: ClusterState): Detected[] {
   return staleRoutes(state).flatMap((stale) => {
-    const { node, peers, until, isAbandoned } = stale;
-    if (!isAbandoned && !deadNodes(state).has(node) && !state.nodes.get(node)?.isUnreachable) return [];
+    const { node, peers, until, isAbandoned, isHeld } = stale;
+    if (!isHeld && !isAbandoned && !deadNodes(state).has(node) && !state.nodes.get(node)?.isUnreachable)
+      return [];
     const services = [...state.groups.services()].filter((service) => hasStaleRoute(state, stale, service));
     if (services.length === 0) return [];
     const params = { node, peers: peers.join(", "), until: isoSeconds(until) };
     return {
-      ...problemOf("bgp.stale-routes", { kind: "Node", name: node }, params),
+      ...problemOf(isHeld ? "bgp.held-routes" : "bgp.stale-routes", { kind: "Node", name: node }, params),
       services: services.sort(compareNames),
     };
   });
+}
+
+/** The Services for which no other node has a route while a speaker restarts. */
+const routedByOneNode = byService((state, { key }) => routingNodes(state, key).length === 1 || undefined);
+
+/** Where the nodes forward each other's connections, a restart harms only a Service that has a single route. */
+function restartHarm(state: ClusterState, name: string): Detected[] {
+  const problem = problemOf("bgp.restart-cuts", peer(name), { peer: name });
+  if (membership(state).takeover?.why.code !== "takeover.kept") return [problem];
+  const [service] = [...routedByOneNode(state).keys()].sort(compareNames);
+  return service ? [{ ...problem, why: reason("bgp.restart-interrupts", { peer: name, service }) }] : [];
 }
 
 /** The router refuses it, or the BGPPeer does not ask for it. */
@@ -106,7 +126,7 @@ function withoutGracefulRestart(state: ClusterState): Detected[] {
     ),
     ...state.config.peers
       .filter(({ name, enableGracefulRestart }) => !enableGracefulRestart && isUsed(name))
-      .map(({ name }) => problemOf("bgp.restart-cuts", peer(name), { peer: name })),
+      .flatMap(({ name }) => restartHarm(state, name)),
   ];
 }
 

@@ -14,6 +14,7 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import { withAnsweringInterface } from "../addresses_on_nodes.ts";
 import { endsByItself, isJustCreated, missingOf, whyUnannounced } from "../announcements.ts";
+import { startsWithoutPods, whyNoPods } from "../missing_pods.ts";
 import { isSilenced } from "../objects.ts";
 import { fullPools } from "../pool_refusals.ts";
 import { isOnStandby } from "../standby_routers.ts";
@@ -39,10 +40,10 @@ const statusOrder: readonly unknown[] = ["unannounced", "announced", "partial", 
 
 const affectedServices = byService((state, record) => {
   const { key, status, order } = record;
-  const affected =
-    (status !== "announced" || unreachableServices(state).has(key)) && affectedOf(state, record);
-  if (!affected || endsByItself(affected.why)) return undefined;
-  if (affected.code === "announce.no-endpoints" && phaseOf(state, record)) return undefined;
+  const found = (status !== "announced" || unreachableServices(state).has(key)) && affectedOf(state, record);
+  if (!found || endsByItself(found.why)) return undefined;
+  const affected = found.code === "announce.no-endpoints" ? withoutPods(state, record, found) : found;
+  if (!affected) return undefined;
   const since = status === "pending" ? state.allocations.view(key)?.creationTimestampMs : record.since;
   return { ...affected, key, since, order, rank: statusOrder.indexOf(status) };
 });
@@ -64,6 +65,12 @@ export function serviceProblems(state: ClusterState): Detected[] {
         services,
       };
     });
+}
+
+function withoutPods(state: ClusterState, record: ServiceRecord, found: Affected): Affected | undefined {
+  const affected = { ...found, why: whyNoPods(state, record) };
+  if (!phaseOf(state, record)) return affected;
+  return startsWithoutPods(state, record) ? { ...affected, code: "service.starts-without-pods" } : undefined;
 }
 
 function affectedOf(state: ClusterState, record: ServiceRecord): Affected | undefined {

@@ -2,7 +2,7 @@
 
 import { type ClusterState, compareNames, computed, type OfState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { type ProblemEffect, problemTable, type Subject } from "#core/problem/mod.ts";
+import { type ProblemEffect, partialEffects, problemTable, type Subject } from "#core/problem/mod.ts";
 import { poolRefusals } from "../pool_refusals.ts";
 import type { AttentionItem, Problem } from "../shapes/overview.ts";
 import { type Detected, grouped } from "./detected.ts";
@@ -110,7 +110,7 @@ function effectOf(all: Explained): Problem["effect"] {
     down: having("unannounced", "unreachable"),
     partial: having("partial"),
     waiting: having("waiting"),
-    losing: having("some-requests") || undefined,
+    losing: having(...partialEffects) || undefined,
     services: [...new Set(named)].slice(0, namedMax).sort(compareNames),
   };
 }

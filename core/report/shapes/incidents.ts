@@ -29,12 +29,19 @@ export const outageSchema = about(
   v.object({
     service: about("`namespace/name`", text),
     isPartial: v.optional(flag),
+    isFailover: v.optional(about("It lasted only until the traffic had left a faulty node", flag)),
+    isBeforeFirstAnswer: v.optional(
+      about("The Service had never answered, so this time is not downtime", flag),
+    ),
     ...times,
     startWithinMs: v.optional(
       about("How exact the start is. Absent: it began while nobody observed", durationMs),
     ),
     endWithinMs: v.optional(about("How exact the end is", durationMs)),
-    code: about("The problem that caused it; see docs/problems.md. Or `all-off`", text),
+    code: about(
+      "The problem that caused it; see docs/problems.md. Or `all-off`, `failover` or `failover.unconfirmed`",
+      text,
+    ),
     why: v.optional(reasonSchema),
     later: v.optional(
       about(
@@ -72,6 +79,7 @@ export const faultSchema = v.object({
   ),
   ...times,
   moved: v.optional(about("Layer 2 addresses that other nodes took", count)),
+  addresses: v.optional(about("The first eight of them", texts)),
   movedMs: v.optional(about("The longest of these moves", durationMs)),
 });
 
@@ -144,6 +152,8 @@ export interface PastQuery {
   since: Instant;
   /** `namespace/name` */
   service?: string;
+  /** When that Service was created. An earlier one with the same name is left out. It is Infinity for a deleted Service. */
+  createdAt?: Instant;
   /** Only Services of these namespaces, and nothing about others; absent: everything. */
   namespaces?: readonly string[];
 }

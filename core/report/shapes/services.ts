@@ -200,6 +200,8 @@ export const serviceDetailSchema = v.object({
       }),
     ),
   ),
+  selector: v.optional(about("`spec.selector`, such as `app=web,tier=front`", text)),
+  targetPorts: v.optional(about("The `targetPort` of each of `ports`", texts)),
   owner: v.optional(
     about(
       "What writes the Service: the kind of an object such as `Gateway`, or a tool",

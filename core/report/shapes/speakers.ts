@@ -2,6 +2,7 @@ import * as v from "valibot";
 import {
   about,
   addressTrafficSchema,
+  type BgpSessionRow,
   conflictSchema,
   count,
   deliverySchema,
@@ -20,10 +21,22 @@ import {
 import type { Column } from "./common.ts";
 import { trafficSchema } from "./map.ts";
 
+/** A session of a speaker that cannot be read is neither up nor down. */
+export type SessionCondition = "up" | "down" | "unknown";
+
+export function sessionCondition({ state, isUnknown }: BgpSessionRow): SessionCondition {
+  if (isUnknown) return "unknown";
+  return state === "Established" ? "up" : "down";
+}
+
 export const speakerSchema = v.object({
   node: text,
   pod: text,
   address: text,
+  condition: about(
+    "`faulty`: it fails a check. `unknown`: the controller cannot read it, and nothing shows that it is down",
+    v.picklist(["working", "faulty", "down", "off", "unknown"]),
+  ),
   answers: about("False: the controller cannot reach it; see `lastSeen` and `error`", flag),
   isOff: v.optional(
     about("Its node is switched off, and its `metallb.io/ignore-findings` accepts that", flag),
@@ -107,6 +120,11 @@ export type NodeFailure = v.InferOutput<typeof nodeFailureSchema>;
 /** One speaker with everything it reports about itself and the others. */
 export const speakerDetailSchema = v.object({
   ...speakerSchema.entries,
+  report: about(
+    "The source of the following fields. `last`: the report from the time `lastSeen`. With `none`, they are empty and say nothing",
+    v.picklist(["current", "last", "none"]),
+  ),
+  isInSafeMode: v.optional(flag),
   interfaces: v.array(interfaceSchema),
   fellows: about("The other speakers as this one sees them", v.array(memberSchema)),
   ring: v.optional(ringSchema),
@@ -122,6 +140,13 @@ export const speakerDetailSchema = v.object({
 });
 export type SpeakerDetail = v.InferOutput<typeof speakerDetailSchema>;
 
+/** A view that reads the fields of a report takes this type, so that it cannot mistake their absence for a fact. */
+export type ReportedSpeaker = SpeakerDetail & { readonly report: "current" | "last" };
+
+export function hasReport(speaker: SpeakerDetail): speaker is ReportedSpeaker {
+  return speaker.report !== "none";
+}
+
 /** How the speakers of the cluster watch each other. */
 export const membershipSchema = v.object({
   extras: about(
@@ -132,6 +157,9 @@ export const membershipSchema = v.object({
   ringBlocked: about(
     "Nodes that receive nothing on the ring's port: only memberlist can detect their failure",
     v.array(v.object({ node: text, port: count })),
+  ),
+  unread: v.optional(
+    about("Nodes whose speakers the controller cannot read. The other fields say nothing about them", texts),
   ),
 });
 export type MembershipSummary = v.InferOutput<typeof membershipSchema>;

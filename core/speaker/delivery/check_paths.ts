@@ -6,6 +6,7 @@
  */
 import {
   type AnnouncedService,
+  hasLossyCard,
   isOverloaded,
   isReadyOn,
   type NodeFacts,
@@ -45,7 +46,7 @@ export interface CheckingNodes {
   /** All other nodes that run the check. */
   readonly all: readonly NodeFacts[];
   readonly isOnlyNode?: boolean;
-  /** The first of them, from which the paths are chosen. An overloaded node is left out, because its loss would count against this one. */
+  /** The first of them, from which the paths are chosen. An overloaded or lossy node is left out, because its loss would count against this one. */
   readonly others: readonly NodeFacts[];
   /** The nodes with a BGP session whose names come before this node's. */
   readonly routingBefore: readonly NodeFacts[];
@@ -71,13 +72,16 @@ export function checkingNodes({
     ownMacs: interfaces.map(({ mac }) => mac).filter((mac) => mac !== ""),
     all,
     isOnlyNode: nodeFacts.length === 1,
-    others: all.filter((node) => !isOverloaded(node)).slice(0, searchedNodesMax),
+    others: all.filter((node) => !isOverloaded(node) && !hasLossyCard(node)).slice(0, searchedNodesMax),
     routingBefore: all.filter(({ name, facts }) => name < own.name && facts?.isRouting),
   };
 }
 
 /** How many of a Service's TCP ports are tested at most. They are tested one after the other. */
 const portsMax = 8;
+
+/** Among this many Pods, a burst of SYNs almost always reaches each one. */
+const fewPods = 4;
 
 export type CheckedService = Pick<AnnouncedService, "view" | "endpoints">;
 
@@ -147,6 +151,9 @@ export function checkOf(
   const isHere = !isLocal && serving.every(({ nodeName }) => nodeName === own.name);
   const pods = isHere ? "all-here" : trusted.length === 0 ? "all-on-checker" : isShared ? "shared" : "other";
   const podNodes = isLocal ? [] : others.flatMap(({ name }) => (isReadyOn(endpoints, name) ? name : []));
+  const fromHere =
+    from === undefined ? undefined : ({ address, port: front.port, from, macs: [], isOwn: true } as const);
+  const hasPodHere = isReadyOn(endpoints, own.name);
   return {
     podNodes,
     ports,
@@ -154,10 +161,9 @@ export function checkOf(
     isLocal,
     hasOwnPods,
     pods,
-    own:
-      from && (isOnlyNode || (podNodes.length > 0 && isReadyOn(endpoints, own.name)))
-        ? { address, port: front.port, from, macs: [], isOwn: true }
-        : undefined,
+    own: isOnlyNode || (podNodes.length > 0 && hasPodHere) ? fromHere : undefined,
+    toOwnPod:
+      hasPodHere && serving.reduce((sum, { count = 1 }) => sum + count, 0) <= fewPods ? fromHere : undefined,
     checkers,
     comparisons,
   };

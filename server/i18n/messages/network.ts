@@ -135,7 +135,7 @@ export const en = {
   "speaker.ms": "{ms} ms",
   "speaker.noOthers": "It knows no other speaker.",
   "speaker.ring": "Heartbeat ring",
-  "speaker.ringNone": "This speaker is not part of the ring. MetalLB's own speakers are not either.",
+  "speaker.ringNone": "This speaker does not take part in the ring.",
   "speaker.ringBlocked":
     "It receives heartbeats from few or no other speakers on UDP port {port}. Only memberlist detects its failure, so a failover takes 6–14 s instead of 0.6 s. Open the port between all nodes.",
   "speaker.watchers": "Watched by",
@@ -150,9 +150,11 @@ export const en = {
   "speaker.failure": "{node} failed",
   "speaker.failureHow": "no heartbeat for {silent} ms; reported by {accusers}",
   "speaker.witness": "confirmed by the gateway",
-  "speaker.facts": "What it reports about itself",
-  "speaker.factsNone":
-    "Nothing. One live speaker does not support such reports, so MetalLB's order alone decides.",
+  "speaker.lastReport":
+    "The details on this page are from the speaker's last report, which is {duration} old.",
+  "speaker.noReport": "The controller has no report from this speaker, so its details are unknown.",
+  "speaker.drainInSafeMode": "Open connections will break, because safe mode is on.",
+  "state.unknown": "Unknown",
   "speaker.stable": "Stable for",
   "speaker.flaps": "Recent losses",
   "speaker.answering": "Self-check",
@@ -198,12 +200,14 @@ export const en = {
   "membership.title": "Failure detection",
   "membership.well": "OK",
   "membership.calm": "every speaker hears the others on the ring's port.",
+  "membership.unread":
+    "the controller cannot read {count} speaker, so it is unknown whether that one hears the others.|the controller cannot read {count} speakers, so it is unknown whether they hear the others.",
   "membership.atOnce": "Failover without a delay:",
   "membership.delayed": "Failover waits {seconds} s:",
   "membership.blocked":
     "{count} node receives heartbeats from few or no other speakers on UDP port {port}. Only memberlist detects its failure, so a failover takes 6–14 s instead of 0.6 s.|{count} nodes receive heartbeats from few or no other speakers on UDP port {port}. Only memberlist detects their failure, so a failover takes 6–14 s instead of 0.6 s.",
   "membership.extrasOn":
-    "drain, flap damping, failback, spread and interface settings take effect. Every live speaker supports them.",
+    "drain, failback, spread and interface settings take effect. Every live speaker supports them.",
   "membership.extrasOff":
     "drain, flap damping, failback, spread and interface settings have no effect. {count} live speaker does not support them or is not reached by the ring, so MetalLB's order alone decides.|drain, flap damping, failback, spread and interface settings have no effect. {count} live speakers do not support them or are not reached by the ring, so MetalLB's order alone decides.",
 } as const;
@@ -343,7 +347,7 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.ms": "{ms}ms",
   "speaker.noOthers": "확인된 다른 스피커가 없습니다.",
   "speaker.ring": "하트비트 링",
-  "speaker.ringNone": "이 스피커는 링에 참여하지 않습니다. MetalLB의 기존 스피커도 참여하지 않습니다.",
+  "speaker.ringNone": "이 스피커는 링에 참여하지 않습니다.",
   "speaker.ringBlocked":
     "UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요.",
   "speaker.watchers": "감시자",
@@ -358,9 +362,10 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.failure": "{node} 장애",
   "speaker.failureHow": "{silent}ms 동안 응답 없음. 신고한 노드: {accusers}",
   "speaker.witness": "게이트웨이로 확인됨",
-  "speaker.facts": "스피커가 보고한 상태",
-  "speaker.factsNone":
-    "없습니다. 동작 중인 스피커 하나가 상태 보고를 지원하지 않아 MetalLB의 순서로만 선출합니다.",
+  "speaker.lastReport": "이 페이지의 세부 정보는 스피커가 {duration} 전에 마지막으로 보고한 내용입니다.",
+  "speaker.noReport": "컨트롤러가 이 스피커의 보고를 받지 못해 세부 정보를 알 수 없습니다.",
+  "speaker.drainInSafeMode": "안전 모드가 켜져 있어 열려 있는 연결은 끊어집니다.",
+  "state.unknown": "알 수 없음",
   "speaker.stable": "안정 유지 시간",
   "speaker.flaps": "최근 장애 횟수",
   "speaker.answering": "자체 점검",
@@ -404,12 +409,14 @@ export const ko: Record<keyof typeof en, string> = {
   "membership.title": "장애 감지",
   "membership.well": "정상",
   "membership.calm": "모든 스피커가 링 포트로 서로 통신합니다.",
+  "membership.unread":
+    "컨트롤러가 스피커 {count}개의 상태를 읽지 못해, 다른 스피커와 통신하는지 알 수 없습니다.",
   "membership.atOnce": "즉시 장애 조치:",
   "membership.delayed": "{seconds}초 기다린 뒤 장애 조치:",
   "membership.blocked":
     "노드 {count}개가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다.",
   "membership.extrasOn":
-    "드레인, 플랩 감쇠, 페일백, 분산, 인터페이스 설정이 적용됩니다. 동작 중인 모든 스피커가 지원합니다.",
+    "드레인, 페일백, 분산, 인터페이스 설정이 적용됩니다. 동작 중인 모든 스피커가 지원합니다.",
   "membership.extrasOff":
     "드레인, 플랩 감쇠, 페일백, 분산, 인터페이스 설정이 적용되지 않습니다. 동작 중인 스피커 {count}개가 지원하지 않거나 링에서 응답하지 않아 MetalLB의 순서로만 선출합니다.",
 };

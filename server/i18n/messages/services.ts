@@ -25,6 +25,7 @@ export const en = {
   "service.unreachable": "Not reachable",
   "service.partial": "Announced in part",
   "service.pending": "Waiting",
+  "service.selector": "Selector",
   "service.beingDecided": "no decision yet",
 
   "path.title": "Traffic path",
@@ -125,6 +126,7 @@ export const ko: Record<keyof typeof en, string> = {
   "service.unreachable": "연결 불가",
   "service.partial": "일부만 광고",
   "service.pending": "대기 중",
+  "service.selector": "셀렉터",
   "service.beingDecided": "처리 중",
 
   "path.title": "트래픽 경로",

@@ -43,12 +43,12 @@ type Texts = (box: MapBox) => { name: string; details: (string | false | undefin
 const faults = ["down", "waiting", "partial", "unchecked", "starting", "paused"] as const;
 
 const texts: Record<MapBox["kind"], Texts> = {
-  router: ({ is, name, count, address, amount = 0, amountDown = 0 }) => ({
+  router: ({ is, name, count, state, address, amount = 0, amountDown = 0 }) => ({
     name: is === "one" ? t("network.router", { name }) : t("network.routers", { count }),
     details:
       amountDown > 0
         ? [t("network.sessionsDown", { down: amountDown, count: amount })]
-        : [address, t("network.sessions", { count: amount })],
+        : [address, t("network.sessions", { count: amount }), state === "unchecked" && t("state.unknown")],
     href: is === "one" ? peerPath(name) : "/bgp",
   }),
   lan: ({ is, name, count }) => ({

@@ -183,6 +183,7 @@ export function addSpeakers(world: World, nodes: string[]): void {
       node,
       pod: `speaker-${(index * 7919 + 4096).toString(36)}x`,
       address: `192.168.1.${11 + index}`,
+      condition: isSilent ? "down" : "working",
       answers: !isSilent,
       ...(isSilent
         ? { lastSeen: epoch - 42 * second, error: "connect ECONNREFUSED 192.168.1.12:7472" }
@@ -211,6 +212,7 @@ export function speakerDetail(world: World, node: string): SpeakerDetail | undef
   const isBlocked = row.isRingBlocked ?? false;
   return {
     ...row,
+    report: row.answers ? "current" : "last",
     keepConnectionsMs: 3_600_000,
     traffic: world.layer2.slice(0, 3).map(({ address }, index) => ({
       address,

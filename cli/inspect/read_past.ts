@@ -1,0 +1,48 @@
+/** Reads what `metallb incidents` shows: the incidents and the availability of one Service, or of all. */
+import { readCluster, readIncidents } from "#controller/mod.ts";
+import { availabilityOf, incidentsOf, withPreventable } from "#core/incidents/mod.ts";
+import type { Availability, Incident } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
+import { connectKubernetes, resources } from "#k8s/mod.ts";
+
+interface PastOptions {
+  readonly kubeconfig?: string;
+  readonly namespace: string;
+  readonly version: string;
+  readonly sinceMs: number;
+}
+
+export interface Past {
+  readonly incidents: readonly Incident[];
+  readonly availability: Availability;
+}
+
+/** `name` is `namespace/name`, or a name in the namespace `default`. */
+export async function readPast(
+  { kubeconfig, namespace, version, sinceMs }: PastOptions,
+  name: string | undefined,
+): Promise<{ past: Past; now: WallMs }> {
+  const connection = await connectKubernetes({ kubeconfig, namespace, userAgent: `metallb/${version}` });
+  const { record, now } = await readIncidents(connection);
+  const service = !name || name.includes("/") ? name : `default/${name}`;
+  const [inside = "", own = ""] = service?.split("/") ?? [];
+  // A misspelt name must not read as a Service without outages. A deleted one may still have some.
+  const object =
+    service &&
+    (await connection.client.get(resources.services, own, inside).catch((error: unknown) => {
+      if (!record.outages.some((outage) => outage.service === service)) throw error;
+    }));
+  const createdAt = object
+    ? Date.parse(object.metadata.creationTimestamp ?? "")
+    : service
+      ? Infinity
+      : undefined;
+  const query = { service, since: now - sinceMs, createdAt };
+  const found = incidentsOf(record, query);
+  // Only the advice needs the present, so the right to read the record is enough.
+  const options = { kubeconfig, namespace, version, loadBalancerClass: "", limitMs: 5_000 };
+  const reading = found.length > 0 ? await readCluster(options).catch(() => undefined) : undefined;
+  const incidents = found.map((incident) => withPreventable(incident, reading?.state));
+  reading?.close();
+  return { past: { incidents, availability: availabilityOf(record, query, now) }, now };
+}

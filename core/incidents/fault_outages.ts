@@ -1,0 +1,105 @@
+/*
+ * Finds the outages that follow from a node's fault, and that are too short for a verdict or also affected the controller. They come from
+ * the times that the speakers remember, and merge with the longer outages that the observer has seen itself.
+ */
+import type { ClusterState } from "#core/cluster/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import { isOnOtherCard, timeoutsAfterDeath } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
+import { movesDuring } from "./node_faults.ts";
+import { type Fault, nodeOf, type Outage } from "./record.ts";
+
+/** An absence begins with the last heartbeat, which came at most this long before the fault. */
+export const heartbeatMs = 1_000;
+/** A later move does not end the outage that the fault has begun. */
+const failoverMaxMs = 60_000;
+
+/**
+ * How long clients have failed before a node that the others still hear gives its addresses away, by the fault that it has found. These
+ * are the least and the most times, without a failover delay.
+ */
+const noticedAfterMs: Readonly<Record<string, readonly [least: number, most: number, isPartial?: true]>> = {
+  "network.no-carrier": [0, 2_000],
+  "network.unreachable": [5_000, 15_000],
+  "network.no-gateway": [5_000, 15_000, true],
+  "network.packet-loss": [5_000, 40_000, true],
+  "network.overloaded": [5_000, 60_000, true],
+  "delivery.failed": [0, 4_000],
+};
+
+/** The Services whose Pods were all on the node. */
+export function servicesOnlyOn(state: ClusterState, node: string, since: WallMs): string[] {
+  return [...state.groups.services()].filter((service) => {
+    const { endpoints = [] } = state.services.get(service) ?? {};
+    const isOlder = (state.allocations.view(service)?.creationTimestampMs ?? 0) < since;
+    return isOlder && endpoints.length > 0 && endpoints.every(({ nodeName }) => nodeName === node);
+  });
+}
+
+/** One outage for each Service whose traffic had to leave the faulty node. A node whose speaker alone was gone still delivers. */
+export function failoverOutages(state: ClusterState, fault: Fault, now: WallMs): Outage[] {
+  if (fault.kind === "split" || fault.kind === "speaker") return [];
+  const node = nodeOf(fault);
+  const common = { about: `Node/${node}`, node, isFailover: true, endWithinMs: heartbeatMs };
+  const found = fault.kind === "not-delivering" ? handovers(state, fault) : takeovers(state, fault, now);
+  return found.flatMap(({ services, ...outage }) =>
+    Array.from(new Set(services), (service) => ({ ...common, ...outage, service })),
+  );
+}
+
+type Failover = Pick<
+  Outage,
+  "startedAt" | "startWithinMs" | "endedAt" | "endWithinMs" | "isPartial" | "code" | "why"
+> & {
+  readonly services: readonly string[];
+};
+
+function handovers(state: ClusterState, fault: Fault): Failover[] {
+  const { why } = fault;
+  const code = why?.code ?? "delivery.failed";
+  const [least = 0, most = 0, isPartial] = noticedAfterMs[code] ?? [];
+  const reports = state.speakers.announcers.states();
+  const delayMs = why ? (state.speakers.announcers.stateOf(nodeOf(fault))?.takeover?.delayMs ?? 0) : 0;
+  return movesDuring(fault, reports).map(({ addresses, at }) => ({
+    services: holdersOf(state, addresses),
+    startedAt: Math.round(Math.min(at, fault.startedAt) - delayMs - (least + most) / 2),
+    startWithinMs: (most - least) / 2 + heartbeatMs,
+    endedAt: Math.round(at),
+    ...{ isPartial, code, why },
+  }));
+}
+
+function takeovers(state: ClusterState, fault: Fault, now: WallMs): Failover[] {
+  const { startedAt, endedAt } = fault;
+  const node = nodeOf(fault);
+  const why = reason("move.node-lost", { from: node });
+  const common = { startedAt, startWithinMs: heartbeatMs, code: "failover", why };
+  const speaker = state.speakers.all().find((each) => each.node === node);
+  const atLayer2 = movesDuring(fault, state.speakers.announcers.states())
+    .filter(({ at, tookMs }) => tookMs !== undefined && at - startedAt < failoverMaxMs)
+    .flatMap(({ addresses, at }) =>
+      addresses.map(
+        (address): Failover => ({
+          ...common,
+          ...(speaker &&
+            isOnOtherCard(speaker, address) && { code: "failover.unconfirmed", isPartial: true }),
+          services: holdersOf(state, [address]),
+          endedAt: Math.round(Math.min(at, endedAt)),
+        }),
+      ),
+    );
+  const overBgp = (speaker && endedAt === Infinity ? timeoutsAfterDeath(state, speaker) : []).map(
+    ({ peer, seconds }): Failover => ({
+      ...common,
+      services:
+        speaker?.state?.routes.flatMap(({ peers, services }) => (peers.includes(peer) ? services : [])) ?? [],
+      endedAt: Math.min(now, startedAt + seconds * 1_000),
+      isPartial: true,
+    }),
+  );
+  return [...atLayer2, ...overBgp];
+}
+
+function holdersOf({ groups }: ClusterState, addresses: readonly string[]): string[] {
+  return addresses.flatMap((address) => [...groups.holdersOf(address)]);
+}
