@@ -147,6 +147,9 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
  */
 export const safeModeTolerance = { outageSeconds: 2, connections: 2, deviations: 3 } as const;
 
+/** The shortest outage that is always recorded, by what shows it. docs/incidents.md has these figures, where a check's interval is 30 s. */
+export const shortestOutageSeconds = { failover: 1, objects: 7, check: 45, partial: 60 } as const;
+
 /** A case in which a Service may deliberately do worse than in safe mode. tests/lasting/compared_rule.ts knows no other exception. */
 export interface Trade {
   readonly when: Translated;

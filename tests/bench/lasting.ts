@@ -6,6 +6,13 @@ import { ClusterSite } from "../cluster/lasting/site.ts";
 import { describeRound, diceFor, drawRound, drawRouter, roundNames } from "../lasting/draw.ts";
 import { describeLoadRound, drawLoadRound, type LoadRound, loadRoundNames } from "../lasting/load.ts";
 import { playLoadRound } from "../lasting/load_round.ts";
+import {
+  describeReportRound,
+  drawCluster,
+  drawReportRound,
+  playReportRound,
+  reportRoundNames,
+} from "../lasting/report_round.ts";
 import { playRound, type Result } from "../lasting/round.ts";
 import { type ShapeName, shapes } from "../network/shapes.ts";
 import { cleanUpOnSignal } from "./ending.ts";
@@ -31,6 +38,14 @@ const command = seriesCommand("lasting")
       .choices(loadRoundNames)
       .conflicts(["only", "fullNodes"]),
   )
+  .addOption(
+    new Option(
+      "--report [names...]",
+      "draws faults and mistakes instead, or only these, and lets the client judge the report",
+    )
+      .choices(reportRoundNames)
+      .conflicts(["only", "fullNodes", "load", "safeMode", "beside"]),
+  )
   .parse();
 const options = command.opts<
   SeriesOptions & {
@@ -40,23 +55,40 @@ const options = command.opts<
     safeMode?: true;
     firewall?: string;
     podNetwork?: string;
+    report?: true | string[];
     load?: true | LoadRound["name"][];
   }
 >();
 
 const { seed, only, beside } = options;
 const hasLoad = options.load !== undefined;
-const loadNames = options.load === true ? undefined : options.load;
-const [describe, playDrawn] = hasLoad ? [describeLoadRound, playLoadRound] : [describeRound, playRound];
 const shape = shapes[options.shape];
-if (!drawRound(shape, seed, options.from, only))
-  command.error(`The shape "${options.shape}" cannot have the round "${only}".`);
-// MetalLB's native mode has neither BFD nor graceful restart.
-const router = {
-  ...drawRouter(seed, hasLoad),
-  ...(beside.length > 0 && { hasBfd: false, hasGracefulRestart: false }),
+const namesIn = (flag: true | string[] | undefined) => (flag === true ? undefined : flag);
+const kinds = {
+  plain: { draw: drawRound, describe: describeRound, play: playRound, names: only },
+  load: {
+    draw: drawLoadRound,
+    describe: describeLoadRound,
+    play: playLoadRound,
+    names: namesIn(options.load),
+  },
+  report: {
+    draw: drawReportRound,
+    describe: describeReportRound,
+    play: playReportRound,
+    names: namesIn(options.report),
+  },
 };
-const network = { shape, router };
+const kind = options.report ? "report" : hasLoad ? "load" : "plain";
+const { draw, describe, play: playDrawn, names } = kinds[kind];
+if (!draw(shape, seed, options.from, names))
+  command.error(`The shape "${options.shape}" cannot have the round "${names}".`);
+const drawn = options.report
+  ? drawCluster(seed)
+  : { settings: "recommended", router: drawRouter(seed, hasLoad) };
+// MetalLB's native mode has neither BFD nor graceful restart.
+const router = { ...drawn.router, ...(beside.length > 0 && { hasBfd: false, hasGracefulRestart: false }) };
+const network = { shape, router, settings: drawn.settings };
 const installedFirewalls = firewalls.filter((name) => Bun.which(name));
 const {
   firewall = diceFor(seed, "firewall").pick(["none", ...installedFirewalls]),
@@ -73,16 +105,23 @@ const flags = [
   ...(only ? ["--only", ...only] : []),
   ...(options.fullNodes ? ["--full-nodes"] : []),
   ...(options.safeMode ? ["--safe-mode"] : []),
-  ...(hasLoad ? ["--load", ...(loadNames ?? [])] : []),
+  ...(kind === "plain" ? [] : [`--${kind}`, ...(names ?? [])]),
   ...beside.map(({ manifest }) => `--beside ${manifest}`),
 ];
-const series = new Series("lasting", hasLoad ? `${options.shape}-load` : options.shape, flags, options);
-console.log(`Router: ${JSON.stringify(router)}\nFirewall: ${firewall}\nPod network: ${podNetwork}`);
+const series = new Series(
+  "lasting",
+  kind === "plain" ? options.shape : `${options.shape}-${kind}`,
+  flags,
+  options,
+);
+console.log(
+  `Settings: ${drawn.settings}\nRouter: ${JSON.stringify(router)}\nFirewall: ${firewall}\nPod network: ${podNetwork}`,
+);
 
 // The clusters end with this process, and an orderly exit also removes the images.
 cleanUpOnSignal(() => {});
-const { recommended } = await ownPrograms();
-const ours = options.safeMode ? { ...recommended, name: "safe mode", isSafeMode: true } : recommended;
+const program = (await ownPrograms())[drawn.settings];
+const ours = options.safeMode ? { ...program, name: "safe mode", isSafeMode: true } : program;
 const programs = [ours, ...beside];
 const sites = await Promise.all(
   programs.map((program) => ClusterSite.start(program, network, programs.length, hasLoad, hosts)),
@@ -97,9 +136,7 @@ if (firewall === "firewalld") {
   if (ownViolations.length > 0) failedRounds++;
 }
 for (const number of series.rounds) {
-  const round = hasLoad
-    ? drawLoadRound(shape, seed, number, loadNames)
-    : drawRound(shape, seed, number, only);
+  const round = draw(shape, seed, number, names);
   round.hasFullNodes ||= options.fullNodes;
   console.log(`\nRound ${number}: ${describe(round)}`);
   const [ownViolations] = await inTurns(sites, (site) =>

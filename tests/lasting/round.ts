@@ -131,7 +131,7 @@ async function whatIsUnhealthy(site: Site, client: Client, since: number): Promi
   const failing = lost.filter(([, times]) => times.some((at) => at > since));
   if (failing.length > 0) return failing.map(([service]) => `requests to ${service} fail`);
   const status = await site.status();
-  const hasWarning = status.exitCode !== 0 || status.problems.some(({ severity }) => severity !== "info");
+  const hasWarning = status.exitCode !== 0 || rules.warningsOf(status, site.settings).length > 0;
   return hasWarning ? [`status ends with ${status.exitCode}, and reports ${rules.codesOf(status)}`] : [];
 }
 

@@ -6,7 +6,7 @@ import { faultPromises, fullNodeSeconds, type StepName, stepPromises } from "#to
 import { type RouterTraits, racksOf, type Shape } from "../network/shapes.ts";
 import type { Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
-import { requestEveryMs, type Status } from "./site.ts";
+import { requestEveryMs, type Settings, type Status } from "./site.ts";
 import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
 
 export interface Network {
@@ -117,6 +117,13 @@ export function isQuiet(
   return writes.length > 0
     ? [...moves, `rule 4: the product made ${writes.length} more writes, such as ${writes[0]}`]
     : moves;
+}
+
+/** The problems that need attention. With the default settings, the workload's `serve-from` and `return-via` always have a warning. */
+export function warningsOf({ problems }: Status, settings: Settings): Status["problems"] {
+  const isExpected = (code: string): boolean =>
+    settings === "default" && ["connections.no-passing", "lint.return-no-right"].includes(code);
+  return problems.filter(({ severity, code }) => severity !== "info" && !isExpected(code));
 }
 
 export function codesOf({ problems }: Status): string {

@@ -1,5 +1,7 @@
 /** What a round needs from the place where it is played. The real cluster and the simulator each implement it. */
 
+import type { Past } from "#cli/inspect/read_past.ts";
+import type { Health } from "#core/report/mod.ts";
 import type { Card } from "../network/shapes.ts";
 import type { WatchedService } from "./workload.ts";
 
@@ -61,6 +63,16 @@ export interface Admin {
   leaveSafeMode(): Promise<unknown>;
 }
 
+/** What a user does to objects. An object is identified by its kind, namespace and name. */
+export interface User {
+  create(object: object): Promise<unknown>;
+  /** Applies a JSON merge patch. */
+  patch(object: object, patch: object): Promise<unknown>;
+  remove(object: object): Promise<unknown>;
+  /** Ends all Pods of the workload, and resolves with the function that starts them again. */
+  stopWorkload(how: "scale" | "delete"): Promise<() => Promise<unknown>>;
+}
+
 /** A client that opens a new connection to each Service every {@link requestEveryMs}. */
 export interface Client extends AsyncDisposable {
   /** When each failed request has begun, by the name of the Service. A request fails if it needs a retransmission. */
@@ -76,11 +88,20 @@ export interface Status {
   readonly problems: readonly { readonly code: string; readonly severity: string }[];
 }
 
+export interface States {
+  readonly status: Status;
+  readonly healths: Readonly<Record<string, Health | undefined>>;
+}
+
+export type { Past };
+
 /** With the default settings, the speakers lack NET_ADMIN, so each move of an address breaks its connections. */
 export type Settings = "default" | "recommended";
 
 export interface Site {
+  readonly settings: Settings;
   readonly admin: Admin;
+  readonly user: User;
   /** For how long a round watches that a lasting fault is quiet. */
   readonly quietMs: number;
   /** Resolves when the damage is done, with the function that repairs it. */
@@ -96,6 +117,10 @@ export interface Site {
    */
   holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>>;
   status(): Promise<Status>;
+  /** `status`, and the `health` that `metallb explain --json` gives each Service, by its name. */
+  states(): Promise<States>;
+  /** What `metallb incidents NAME --json` prints. */
+  past(service: string): Promise<Past>;
   /** The node to which the client's requests for each layer 2 Service are delivered, by the name of the Service. */
   announcers(): Promise<Record<string, string | undefined>>;
   /** The product's writes to the API server since that time, except for the leader Lease and for token and access reviews. */

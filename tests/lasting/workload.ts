@@ -61,6 +61,12 @@ export function labelsOf(shape: Shape, node: string): Record<string, string> {
   return { rack: `${cardsOf(shape, node)[0].subnet}`, speaker: `${shape.machines[node].hasSpeaker}` };
 }
 
+/** The ranges of the layer 2 pool. */
+export function lanAddresses({ poolSubnet }: Shape): string[] {
+  const [first, last] = [poolHosts.first, poolHosts.last].map((host) => addressesIn(poolSubnet, host));
+  return [`${first.ipv4}-${last.ipv4}`, `${first.ipv6}-${last.ipv6}`];
+}
+
 /** The pools, advertisements, peers and Services, as the manual recommends them for such a network. */
 export function objectsOf(
   shape: Shape,
@@ -69,10 +75,8 @@ export function objectsOf(
   morePorts: readonly object[] = [],
 ): object[] {
   const { poolSubnet } = shape;
-  const [first, last, gateway] = [poolHosts.first, poolHosts.last, 1].map((host) =>
-    addressesIn(poolSubnet, host),
-  );
-  const addresses = [`${first.ipv4}-${last.ipv4}`, `${first.ipv6}-${last.ipv6}`];
+  const gateway = addressesIn(poolSubnet, 1);
+  const addresses = lanAddresses(shape);
   const returnVia = { "metallb.io/return-via": `${gateway.ipv4},${gateway.ipv6}` };
   const peerOf = (rack: number): object =>
     configObject("BGPPeer", `rack-${rack}`, {

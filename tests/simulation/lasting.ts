@@ -7,8 +7,16 @@ import { describeRound, drawRound, drawRouter, roundNames } from "../lasting/dra
 import { sharedFaults } from "../lasting/faults.ts";
 import { describeLoadRound, drawLoadRound, loadRoundNames } from "../lasting/load.ts";
 import { playLoadRound } from "../lasting/load_round.ts";
+import {
+  describeReportRound,
+  drawCluster,
+  drawReportRound,
+  playReportRound,
+  reportRoundNames,
+} from "../lasting/report_round.ts";
 import { playRound, type Result, stayHealthy, stayPut } from "../lasting/round.ts";
 import type { Network } from "../lasting/rules.ts";
+import type { Settings } from "../lasting/site.ts";
 import { cardsIn, type ShapeName, shapes } from "../network/shapes.ts";
 import { wholeNumber } from "../whole_number.ts";
 import { separateTimers } from "./system/lasting/separate_timers.ts";
@@ -35,6 +43,12 @@ const options = new Command("bun run lasting")
     )
       .choices(["recommended", "default"])
       .preset("recommended"),
+  )
+  .addOption(
+    new Option(
+      "--report [names...]",
+      "draw faults and mistakes instead, or only these, and let the client judge the report",
+    ).choices(reportRoundNames),
   )
   .option("--healthy <minutes>", "instead of a round, watch a healthy cluster for this long", wholeNumber)
   .addOption(
@@ -72,7 +86,7 @@ interface Verdict {
 const total = { played: 0, failed: 0 };
 for (const name of options.shape)
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
-    const verdict = await (options.compare ? playPair : playOnce)(name, seed);
+    const verdict = await (options.compare ? playPair : options.report ? playReport : playOnce)(name, seed);
     if (!verdict) continue;
     const { description, losses, violations } = verdict;
     total.played++;
@@ -111,6 +125,25 @@ async function playOnce(name: ShapeName, seed: number): Promise<Verdict | undefi
   };
 }
 
+async function playReport(name: ShapeName, seed: number): Promise<Verdict | undefined> {
+  const { settings, router } = drawCluster(seed);
+  const network = { shape: shapes[name], router };
+  const round = drawReportRound(network.shape, seed, 1, options.report === true ? undefined : options.report);
+  if (!round) return undefined;
+  let result: Result = { violations: [], losses: {} };
+  const play = async (site): Promise<void> => {
+    await site.install();
+    result = await playReportRound(site, network, round);
+  };
+  const failures = await onNewSite(network, seed, play, settings);
+  const detection = router.hasBfd ? "BFD" : `a hold time of ${router.holdSeconds} s`;
+  return {
+    description: `${describeReportRound(round)}; ${settings} settings, ${detection}`,
+    losses: Object.entries(result.losses).map(([service, { requests }]) => `${service} ${requests}`),
+    violations: [...failures, ...result.violations],
+  };
+}
+
 async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
   const round = drawComparedRound(name, seed);
   round.hasFullNodes ||= options.fullNodes;
@@ -138,11 +171,10 @@ async function onNewSite(
   network: Network,
   seed: number,
   work: (site: InstanceType<typeof SimulatedSite>) => Promise<void>,
+  settings: Settings = options.compare ?? "recommended",
 ): Promise<string[]> {
   const controlPlane = plugsOf(network.shape, "control");
-  const settings = { seed: seed + options.timing, trace: options.trace && console.log, controlPlane };
-  const { failure } = await simulate(settings, (lan) =>
-    work(new SimulatedSite(lan, network, options.compare ?? "recommended")),
-  );
+  const simulation = { seed: seed + options.timing, trace: options.trace && console.log, controlPlane };
+  const { failure } = await simulate(simulation, (lan) => work(new SimulatedSite(lan, network, settings)));
   return failure ? [`${failure.invariant}: ${failure.message}`] : [];
 }

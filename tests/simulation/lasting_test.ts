@@ -1,6 +1,7 @@
 // @lane background
 /** The promises of docs/promises.md, on virtual time. tests/lasting/README.md explains the rounds. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { mistakes } from "../lasting/mistakes.ts";
 import { isAll } from "../run_all/runs.ts";
 import { limitMs, simCommand } from "./sim_command.ts";
 
@@ -23,6 +24,9 @@ test("a node without power does no more harm than in safe mode", () =>
 
 test("with the default settings, a lost gateway resets no connection of a client in the subnet", () =>
   expectPassed("--compare default --shape flat --seed 17"));
+
+test("the report agrees with the client about a new Service with a wrong port", () =>
+  expectPassed("--report new-wrong-port --shape two-nodes"));
 
 test("a harmful remedy breaks rule 6", async () => {
   const { output } = await sim(..."--compare --shape two-nodes --seed 11 --harmful-remedy".split(" "));
@@ -104,6 +108,21 @@ if (isAll)
     ])("with the default settings, %s does no more harm than in safe mode", (_, round) =>
       expectPassed(`--compare default --shape ${round}`),
     );
+
+    test.each(Object.keys(mistakes))("the report agrees with the client about the mistake %s", (name) =>
+      expectPassed(`--report ${name} --shape flat`),
+    );
+
+    test.each([
+      ["a node that only the other rack cannot reach", "two-racks --seed 21"],
+      ["a new Service beside a lossy node", "flat --seed 5"],
+      ["a Service that is created again while the controller is cut off", "one-node --seed 19"],
+      ["a BGP session that outlives its card's carrier", "one-node --seed 23"],
+      ["a node that has lost only its heartbeats", "second-card --seed 101"],
+      ["a router whose hold timer expires last", "two-nodes --seed 111"],
+      ["a corrected port on a single node", "one-node --seed 111"],
+      ["a new Service that inherits an address", "hypervisor --seed 4"],
+    ])("the report agrees with the client about %s", (_, round) => expectPassed(`--shape ${round} --report`));
 
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 

@@ -11,9 +11,13 @@ import {
   type Client,
   type Damage,
   type Load,
+  type Past,
   requestEveryMs,
+  type Settings,
   type Site,
+  type States,
   type Status,
+  type User,
 } from "../../lasting/site.ts";
 import { objectsOf, servicesOf, type WatchedService } from "../../lasting/workload.ts";
 import { cardsIn, nodesOf } from "../../network/shapes.ts";
@@ -27,6 +31,7 @@ import { Terminal } from "../harness/terminal.ts";
 import { adminOf } from "./admin.ts";
 import { inflict } from "./damage.ts";
 import { loadContainer, loadPorts, loadVolumes, startLoad } from "./load.ts";
+import { userOf } from "./user.ts";
 
 const connectionsPerService = 20;
 /**
@@ -52,6 +57,7 @@ export function workloadMillicores(nodeCount: number): number {
 export class ClusterSite implements Site {
   readonly quietMs = 20_000;
   readonly admin: Admin;
+  readonly user: User;
   /** What each `metallb status` has printed. */
   readonly statuses: { readonly at: number; readonly status: Status; readonly stderr: string }[] = [];
   readonly #cluster: Cluster;
@@ -62,10 +68,13 @@ export class ClusterSite implements Site {
     readonly installed: Installed,
     /** Whether the promises apply, which they do neither to another program nor in safe mode. */
     readonly isJudged: boolean,
+    readonly settings: Settings,
+    workload: readonly object[],
   ) {
     this.#cluster = installed.cluster;
     this.#services = servicesOf(this.#cluster.shape);
     this.admin = adminOf(this.#cluster);
+    this.user = userOf(this.#cluster, workload);
   }
 
   /**
@@ -74,19 +83,17 @@ export class ClusterSite implements Site {
    */
   static async start(
     program: Program,
-    { shape, router }: Network,
+    { shape, router, settings = "recommended" }: Network & { settings?: Settings },
     clusterCount: number,
     hasLoad: boolean,
     hosts: Hosts,
   ): Promise<ClusterSite> {
     const resources = { requests: { cpu: `${workloadMillicores(clusterCount * nodesOf(shape).length)}m` } };
     const container = { resources, lifecycle, ...(hasLoad && loadContainer) };
-    const objects = [
-      ...objectsOf(shape, router, asns, hasLoad ? loadPorts : []),
-      ...nodesOf(shape).map((node) =>
-        drainable(node, "web", container, hasLoad ? { volumes: loadVolumes } : {}),
-      ),
-    ];
+    const workload = nodesOf(shape).map((node) =>
+      drainable(node, "web", container, hasLoad ? { volumes: loadVolumes } : {}),
+    );
+    const objects = [...objectsOf(shape, router, asns, hasLoad ? loadPorts : []), ...workload];
     const addresses = servicesOf(shape).map(({ address }) => address);
     const installed = await Installed.start(program, objects, addresses, {
       shape,
@@ -94,7 +101,12 @@ export class ClusterSite implements Site {
       hosts,
       spreadsControllers: true,
     });
-    const site = new ClusterSite(installed, !program.isSafeMode && (await installed.isOurs()));
+    const site = new ClusterSite(
+      installed,
+      !program.isSafeMode && (await installed.isOurs()),
+      settings,
+      workload,
+    );
     if (program.isSafeMode) await site.admin.enterSafeMode();
     return site;
   }
@@ -140,6 +152,22 @@ export class ClusterSite implements Site {
     const status = { ...emptyReport, ...JSON.parse(stdout || "{}"), exitCode: code };
     this.statuses.push({ at: Date.now(), status, stderr });
     return status;
+  }
+
+  async states(): Promise<States> {
+    using terminal = new Terminal(this.#cluster);
+    const healths = [];
+    // One at a time, so that the commands leave the speakers their CPU time.
+    for (const { name } of this.#services) {
+      const { stdout } = await terminal.tryRun(`metallb explain default/${name} --json`);
+      healths.push(JSON.parse(stdout || "{}").health);
+    }
+    return { healths: this.#byName(healths), status: await this.status() };
+  }
+
+  async past(name: string): Promise<Past> {
+    using terminal = new Terminal(this.#cluster);
+    return JSON.parse(await terminal.run(`metallb incidents default/${name} --json`));
   }
 
   /** Reads the ARP and NDP caches of the machine that sends the requests into the pool's subnet. */

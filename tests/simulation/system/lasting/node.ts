@@ -20,6 +20,7 @@ export class Node {
   isReady = true;
   #isRegistered = false;
   #isCordoned = false;
+  #hasWorkload = true;
   #heardAtMs = performance.now();
 
   constructor(
@@ -104,6 +105,11 @@ export class Node {
     await this.#setWorkload("gone");
   }
 
+  setHasWorkload(hasWorkload: boolean): Promise<void> {
+    this.#hasWorkload = hasWorkload;
+    return this.#setWorkload(hasWorkload ? "ready" : "gone");
+  }
+
   async delete(): Promise<void> {
     this.#isRegistered = false;
     await this.api.server.client.remove(resources.nodes, this.host.name);
@@ -113,7 +119,7 @@ export class Node {
   async #startPods(): Promise<void> {
     for (const pod of this.#isCordoned ? [this.speaker] : this.pods)
       if (!pod.process?.isAlive) await pod.start();
-    if (!this.#isCordoned) await this.#setWorkload("ready");
+    if (!this.#isCordoned && this.#hasWorkload) await this.#setWorkload("ready");
   }
 
   #setWorkload(state: Node["workload"]): Promise<void> {

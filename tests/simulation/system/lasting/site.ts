@@ -1,4 +1,6 @@
 /** The simulator as a site for the rounds of tests/lasting. */
+
+import { readPast } from "#cli/inspect/read_past.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import type { Device } from "../../../lasting/compared_draw.ts";
@@ -8,25 +10,29 @@ import {
   type Client,
   type Damage,
   type Load,
+  type Past,
   requestEveryMs,
   type Settings,
   type Site,
+  type States,
   type Status,
 } from "../../../lasting/site.ts";
 import { labelsOf, objectsOf, servicesOf, type WatchedService } from "../../../lasting/workload.ts";
 import { cardsOf, nodesOf, type Shape } from "../../../network/shapes.ts";
-import { ownNamespace, resourceOf, sliceOf } from "../../objects.ts";
+import { ownNamespace, sliceOf } from "../../objects.ts";
 import { readStatus } from "../invariants/problems.ts";
 import type { Plug } from "../os/card.ts";
 import { Host, type Lan } from "../os/lan.ts";
-import { Api, apiPort } from "../world/api.ts";
+import { Api, adminToken, apiPort } from "../world/api.ts";
 import { clusterAsn, routers } from "../world/changes.ts";
+import { processWithToken } from "../world/pod.ts";
 import { Router } from "../world/router.ts";
 import { installation } from "../world/world.ts";
 import { addDevice } from "./devices.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
 import { type Connection, Traffic } from "./traffic.ts";
+import { SimulatedUser } from "./user.ts";
 
 const connectionsPerService = 20;
 const segmentEveryMs = 200;
@@ -57,6 +63,7 @@ export class SimulatedSite implements Site {
       }),
     leaveSafeMode: () => this.#api.server.client.remove(resources.configMaps, safeModeName, ownNamespace),
   };
+  readonly user: SimulatedUser;
   readonly #api: Api;
   readonly #nodes: readonly Node[];
   readonly #services: readonly WatchedService[];
@@ -66,7 +73,7 @@ export class SimulatedSite implements Site {
   constructor(
     private readonly lan: Lan,
     private readonly network: Network,
-    settings: Settings,
+    readonly settings: Settings,
   ) {
     const { shape } = network;
     const hostOf = (machine: string): Host => new Host(lan, machine, plugsOf(shape, machine));
@@ -85,7 +92,7 @@ export class SimulatedSite implements Site {
         withController.includes(name) && "controller",
         shape.machines[name].hasSpeaker && "speaker",
       ].filter(Boolean);
-      const endpointsChanged = () => this.#writeEndpoints();
+      const endpointsChanged = () => this.user.writeEndpoints();
       return new Node(hostOf(name), this.#api, {
         settings,
         labels: labelsOf(shape, name),
@@ -93,6 +100,7 @@ export class SimulatedSite implements Site {
         endpointsChanged,
       });
     });
+    this.user = new SimulatedUser(lan, this.#api, this.#nodes, this.#services);
     const router = new Router(hostOf("router"), routers.external.asn);
     router.honoursGracefulShutdown = network.router.honoursGracefulShutdown;
     router.start();
@@ -107,18 +115,13 @@ export class SimulatedSite implements Site {
     process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
     const objects = [
       ...installation,
+      ...this.#services.map(({ name }) => sliceOf(name, [], true)),
       ...objectsOf(this.network.shape, this.network.router, {
         myASN: clusterAsn,
         peerASN: routers.external.asn,
       }),
-      ...this.#services.map(({ name }) => sliceOf(name, [], true)),
     ];
-    const healthPorts: number[] = [];
-    for (const object of objects) {
-      const { spec } = await this.#api.server.client.create(resourceOf(object), object);
-      if (spec?.healthCheckNodePort) healthPorts.push(spec.healthCheckNodePort);
-    }
-    for (const node of this.#nodes) node.answerHealthChecks(healthPorts);
+    for (const object of objects) await this.user.create(object);
     for (const node of this.#nodes) await node.register();
     await Promise.all(this.#nodes.map((node) => Bun.sleep(Math.random() * 2_000).then(() => node.boot())));
   }
@@ -167,7 +170,7 @@ export class SimulatedSite implements Site {
     const lost = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
     const timer = setInterval(() => {
       for (const service of this.#services) {
-        if (this.#traffic.connect(service)) continue;
+        if (this.user.isServed(service) && this.#traffic.connect(service)) continue;
         lost[service.name].push(Date.now());
         this.lan.scheduler.trace("client", `loses a request to ${service.name}`);
       }
@@ -207,9 +210,28 @@ export class SimulatedSite implements Site {
   }
 
   async status(): Promise<Status> {
-    const { status, text, needsAttention } = await readStatus({ controlPlane: this.lan.kernel.process.host });
+    return (await this.states()).status;
+  }
+
+  async states(): Promise<States> {
+    const controlPlane = this.lan.kernel.process.host;
+    const { status, text, needsAttention, explanations } = await readStatus({ controlPlane });
     this.lan.scheduler.trace("status", text);
-    return { ...status, exitCode: Number(needsAttention) };
+    return {
+      status: { ...status, exitCode: Number(needsAttention) },
+      healths: Object.fromEntries(explanations.map(({ name, health }) => [name, health])),
+    };
+  }
+
+  past(name: string): Promise<Past> {
+    return processWithToken("incidents", this.lan.kernel.process.host, adminToken).run(async () => {
+      const { past } = await readPast(
+        { namespace: ownNamespace, version: "simulated", sinceMs: 86_400_000 },
+        name,
+      );
+      this.lan.scheduler.trace("incidents", `${name} ${JSON.stringify(past)}`);
+      return past;
+    });
   }
 
   async announcers(): Promise<Record<string, string | undefined>> {
@@ -231,19 +253,5 @@ export class SimulatedSite implements Site {
     speaker.process.main.pause(2 * livenessMs);
     setTimeout(() => speaker.process.kill(), livenessMs);
     setTimeout(() => speaker.start(), livenessMs + 1_000);
-  }
-
-  async #writeEndpoints(): Promise<void> {
-    const listed = sliceOf("", nodesOf(this.network.shape), true).endpoints;
-    const endpoints = this.#nodes.flatMap(({ workload, isReady }, at) => {
-      const terminating = workload === "terminating";
-      const conditions = { ready: isReady && !terminating, serving: isReady, terminating };
-      return workload === "gone" ? [] : { ...listed[at], conditions };
-    });
-    for (const { name } of this.#services)
-      await this.#api.server.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", {
-        endpoints,
-        ports: [{ name: "http", port: 80, protocol: "TCP" }],
-      });
   }
 }

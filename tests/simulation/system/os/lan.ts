@@ -263,13 +263,23 @@ export class Lan {
     return this.filters.values().find(({ isAbout }) => isAbout(address, port))?.refused ?? 0;
   }
 
-  /** Sends a segment to a node port. Returns false if that node port is not simulated. */
+  /** Sends a segment to a node port, or to a closed port of a Service. Returns false if the destination is not simulated. */
   routeSegment(from: Host, sent: Segment): boolean {
     const to = this.cardWith(formatAddress(addressFromBytes(sent.destination)));
     const isLocal = to && from.cardIn(to.plug.subnet);
+    if (
+      !to &&
+      this.refusedShare(formatAddress(addressFromBytes(sent.destination)), sent.destinationPort) === 1
+    ) {
+      const reset = replyTo(sent, from.eth0, from.eth0, tcpFlag.reset);
+      if (sent.flags === tcpFlag.syn)
+        this.#deliver(this.transitMs(from, from), () => from.eth0.receiveFrame(reset));
+      return true;
+    }
     if (!to || (isLocal && !this.hasLocalNodePorts)) return false;
     if (sent.flags === tcpFlag.reset) return true;
-    const reply = replyTo(sent, isLocal ? to : this.cards.get(from.gateway), from.eth0, tcpFlag.syn);
+    const answer = this.refusedShare(to.plug.ipv4, sent.destinationPort) === 1 ? tcpFlag.reset : tcpFlag.syn;
+    const reply = replyTo(sent, isLocal ? to : this.cards.get(from.gateway), from.eth0, answer);
     this.#deliver(this.transitMs(from, to.host), () =>
       this.#deliver(this.transitMs(to.host, from), () => from.eth0.receiveFrame(reply)),
     );

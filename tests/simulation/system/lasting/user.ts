@@ -1,0 +1,92 @@
+/** A user of the simulated site, and what Kubernetes makes of that user's Services: their endpoints and kube-proxy's rules. */
+import { resources } from "#k8s/mod.ts";
+import type { User } from "../../../lasting/site.ts";
+import type { WatchedService } from "../../../lasting/workload.ts";
+import { resourceOf, sliceOf } from "../../objects.ts";
+import type { Filter, Lan } from "../os/lan.ts";
+import type { Api } from "../world/api.ts";
+import type { Node } from "./node.ts";
+
+export class SimulatedUser implements User {
+  /** The watched Services as they are stored, by name. */
+  readonly #stored = new Map<string, object>();
+  readonly #closedPorts = new Map<string, Filter>();
+
+  constructor(
+    private readonly lan: Lan,
+    private readonly api: Api,
+    private readonly nodes: readonly Node[],
+    private readonly services: readonly WatchedService[],
+  ) {}
+
+  async create(object: object): Promise<void> {
+    const created = await this.api.server.client.create(resourceOf(object), object);
+    const port = created.spec?.healthCheckNodePort;
+    for (const node of port ? this.nodes : []) node.answerHealthChecks([port]);
+    await this.#follow(object, created);
+  }
+
+  async patch(object: object, patch: object): Promise<void> {
+    await this.#follow(
+      object,
+      await this.api.server.client.patch(resourceOf(object), object.metadata, "merge", patch),
+    );
+  }
+
+  async remove(object: object): Promise<void> {
+    const { name, namespace } = object.metadata;
+    await this.api.server.client.remove(resourceOf(object), name, namespace);
+    await this.#follow(object, undefined);
+  }
+
+  /** The Pods end at once. */
+  async stopWorkload(): Promise<() => Promise<unknown>> {
+    const setAll = (hasWorkload: boolean) =>
+      Promise.all(this.nodes.map((node) => node.setHasWorkload(hasWorkload)));
+    await setAll(false);
+    return () => setAll(true);
+  }
+
+  /** Whether kube-proxy passes a request for the Service's address to a Pod that listens. */
+  isServed({ name, address }: WatchedService): boolean {
+    const { metadata, spec } = this.#stored.get(name) ?? {};
+    const hasAddress =
+      metadata?.annotations["metallb.io/loadBalancerIPs"] === address && !spec.loadBalancerClass;
+    return hasAddress && spec.selector.app === "web" && !this.#closedPorts.has(name);
+  }
+
+  async writeEndpoints(services = this.services): Promise<void> {
+    const listed = sliceOf(
+      "",
+      this.nodes.map(({ host }) => host.name),
+      true,
+    ).endpoints;
+    const endpoints = this.nodes.flatMap(({ workload, isReady }, at) => {
+      const terminating = workload === "terminating";
+      const conditions = { ready: isReady && !terminating, serving: isReady, terminating };
+      return workload === "gone" ? [] : { ...listed[at], conditions };
+    });
+    for (const { name } of services)
+      await this.api.server.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", {
+        endpoints: this.#stored.get(name)?.spec.selector.app === "web" ? endpoints : [],
+        ports: [{ name: "http", port: 80, protocol: "TCP" }],
+      });
+  }
+
+  async #follow({ kind, metadata: { name } }: object, stored: object | undefined): Promise<void> {
+    const service = kind === "Service" && this.services.find((each) => each.name === name);
+    if (!service) return;
+    this.lan.scheduler.trace("user", `${stored ? "writes" : "deletes"} ${name}`);
+    this.#stored.set(name, stored);
+    this.lan.filters.delete(this.#closedPorts.get(name));
+    this.#closedPorts.delete(name);
+    const { targetPort = 80, nodePort } = stored?.spec.ports[0] ?? {};
+    if (targetPort !== 80) {
+      const isAbout = (address: string, port: number): boolean =>
+        address === service.address || port === nodePort;
+      this.#closedPorts.set(name, { isAbout, nodes: this.nodes.map(({ host }) => host.name), refused: 1 });
+      this.lan.filters.add(this.#closedPorts.get(name));
+    }
+    await this.writeEndpoints([service]);
+  }
+}
