@@ -1,5 +1,5 @@
 /** Draws and plays a round in which the client judges the report. It needs no promised time, so it also has the default settings. */
-import type { RouterTraits, Shape } from "../network/shapes.ts";
+import { type RouterTraits, type Shape, speakersOf } from "../network/shapes.ts";
 import { describeRound, diceFor, drawRound, drawRouter } from "./draw.ts";
 import { type Fault, faultKinds } from "./faults.ts";
 import { type MistakeName, mistakes } from "./mistakes.ts";
@@ -66,7 +66,7 @@ export async function playReportRound(site: Site, { shape }: Network, round: Rep
   await Bun.sleep(phaseMs.calm);
   const lost = await client.lost();
   for (const service of servicesOf(shape)) {
-    const subject = { round, service, startedAt, lost: lost[service.name] };
+    const subject = { round, speakers: speakersOf(shape), service, startedAt, lost: lost[service.name] };
     violations.push(
       ...statesAgree(subject, readings),
       ...outagesAgree(subject, await site.past(service.name)),

@@ -25,6 +25,8 @@ export interface Reading extends Span, Pick<Status, "exitCode" | "problems">, Pi
 
 interface Subject {
   readonly round: ReportRound;
+  /** The nodes that run a speaker. */
+  readonly speakers: readonly string[];
   readonly service: WatchedService;
   readonly startedAt: number;
   /** When each failed request began. */
@@ -141,7 +143,11 @@ function seriesIn(lost: readonly number[]): Span[] {
   return all.filter((span) => lostShare(lost, span) > 0.1);
 }
 
-function shortestMs({ round: { fault } }: Subject, share: number): number {
+function shortestMs({ round: { fault, mistake }, speakers }: Subject, share: number): number {
+  // docs/promises.md: only a check finds a closed port, and the last working speaker has nobody to send its SYNs.
+  const isLastSpeaker =
+    speakers.length > 1 && speakers.filter((node) => !fault?.nodes.includes(node)).length < 2;
+  if (isLastSpeaker && mistake?.name.endsWith("wrong-port")) return Infinity;
   const { failover, objects, check, partial } = shortestOutageSeconds;
   if (share < 0.9) return partial * 1_000;
   const isNodeGone = fault?.damage.off !== undefined || fault?.name === "no-carrier";
