@@ -5,33 +5,41 @@ const units = {
   en: { d: " d", h: " h", min: " min", s: " s" },
   ko: { d: "일", h: "시간", min: "분", s: "초" },
 };
-const unit = units[document.documentElement.lang] ?? units.en;
-const clock = new Intl.DateTimeFormat(document.documentElement.lang, {
-  hour: "2-digit",
-  minute: "2-digit",
-  second: "2-digit",
-  hourCycle: "h23",
-});
-const dayAndClock = new Intl.DateTimeFormat(document.documentElement.lang, {
-  ...clock.resolvedOptions(),
-  hour12: undefined,
-  month: "short",
-  day: "numeric",
-});
-const day = new Intl.DateTimeFormat(document.documentElement.lang, {
-  dateStyle: "medium",
-  timeStyle: "long",
-});
 
-const zone = new Intl.DateTimeFormat(document.documentElement.lang, { timeZoneName: "short" });
-/** As an option of the format, the zone would make Korean spell out the units. */
-const withZone = (format, at) => `${format.format(at)} ${zone.formatToParts(at).at(-1).value}`;
+function formatsOf(language) {
+  const clock = new Intl.DateTimeFormat(language, {
+    hour: "2-digit",
+    minute: "2-digit",
+    second: "2-digit",
+    hourCycle: "h23",
+  });
+  const withDay = { ...clock.resolvedOptions(), hour12: undefined, month: "short", day: "numeric" };
+  const zone = new Intl.DateTimeFormat(language, { timeZoneName: "short" });
+  return {
+    unit: units[language] ?? units.en,
+    clock,
+    dayAndClock: new Intl.DateTimeFormat(language, withDay),
+    day: new Intl.DateTimeFormat(language, { dateStyle: "medium", timeStyle: "long" }),
+    /** As an option of the format, the zone would make Korean spell out the units. */
+    withZone: (format, at) => `${format.format(at)} ${zone.formatToParts(at).at(-1).value}`,
+  };
+}
+let formats = formatsOf(document.documentElement.lang);
+
+/** htmx replaces only the body when the user chooses another language. */
+function followLanguage() {
+  const { lang } = document.body;
+  if (lang === document.documentElement.lang) return;
+  document.documentElement.lang = lang;
+  formats = formatsOf(lang);
+}
 
 /** The difference between the server's clock and the browser's. */
 const skewMs = Number(document.body.dataset.now) - Date.now();
 
 /** The same rule as in server/i18n/format.ts. */
 function duration(ms) {
+  const { unit } = formats;
   const s = Math.max(0, Math.floor(ms / 1000));
   const [min, h, d] = [Math.floor(s / 60), Math.floor(s / 3600), Math.floor(s / 86400)];
   const pair = (large, largeUnit, small, smallUnit) =>
@@ -47,6 +55,7 @@ function setText(element, text) {
 }
 
 function showTimes() {
+  const { clock, dayAndClock, day, withZone } = formats;
   const now = Date.now() + skewMs;
   for (const time of document.querySelectorAll("time[data-age]")) {
     setText(time, duration(now - Number(time.dataset.age)));
@@ -91,11 +100,11 @@ function announceAlarms() {
 
 let path = location.pathname;
 document.addEventListener("htmx:after:swap", (event) => {
+  followLanguage();
   showTimes();
   announceAlarms();
   if (location.pathname === path) return;
   path = location.pathname;
-  showLive();
   const isSearch = event.detail.ctx?.request?.form?.getAttribute("role") === "search";
   document.querySelector(isSearch ? "main input[type=search]" : "h1")?.focus({ preventScroll: true });
 });
@@ -140,65 +149,6 @@ for (const type of ["click", "keydown"]) {
     if (type === "keydown") menu.querySelector("summary").focus();
   });
 }
-
-// Back fetches a page again, so the input of the form that was sent from it is put in again. It is kept in memory only.
-let sent;
-let isGoingBack = false;
-document.addEventListener(
-  "submit",
-  ({ target: form }) => {
-    if (!form.id || form.method !== "post") return;
-    sent = { path: location.pathname, id: form.id, input: new FormData(form), source: form.dataset.edited };
-  },
-  true,
-);
-document.addEventListener("htmx:before:history:restore", () => {
-  isGoingBack = true;
-});
-
-function restoreInput() {
-  const form = sent?.path === location.pathname && document.getElementById(sent.id);
-  if (!form) return;
-  for (const control of form.querySelectorAll("input, select, textarea")) {
-    const values = sent.input.getAll(control.name);
-    if (control.type === "checkbox") control.checked = values.includes(control.value);
-    else if (values.length > 0) control.value = values[0];
-  }
-  form.querySelector(`[data-source="${sent.source}"]`)?.dispatchEvent(new Event("change"));
-  if (sent.source) markEdited(form, sent.source);
-}
-
-/** Both buttons of the editor send the half that was edited last, even before the other half has followed. */
-function markEdited(form, source) {
-  form.dataset.edited = source;
-  for (const button of form.querySelectorAll("button[name=source]")) button.value = source;
-}
-document.addEventListener("input", ({ target }) => {
-  const half = target.closest("[data-source]");
-  if (half) markEdited(target.form, half.dataset.source);
-});
-
-/** A morph leaves what the user has typed, but this half must show what the other one says. */
-function showAsRendered(half) {
-  for (const control of half.querySelectorAll("input, textarea, option")) {
-    if ((control.closest("select") ?? control) === document.activeElement) continue;
-    if (control.matches("option")) control.selected = control.defaultSelected;
-    else if (control.type === "checkbox") control.checked = control.defaultChecked;
-    else control.value = control.defaultValue;
-  }
-}
-
-document.addEventListener("htmx:after:swap", ({ detail: { ctx } }) => {
-  const source = ctx?.sourceElement?.dataset?.source;
-  if (source) showAsRendered(document.querySelector(`[data-source]:not([data-source="${source}"])`));
-  else if (ctx?.target !== document.body) return;
-  else if (isGoingBack) {
-    isGoingBack = false;
-    restoreInput();
-  } else document.getElementById("refusal")?.focus();
-  // A morph does not open details.
-  document.querySelector("details[data-open]")?.setAttribute("open", "");
-});
 
 setInterval(showTimes, 1000);
 showTimes();

@@ -4,37 +4,59 @@ const visibleEveryMs = 10_000;
 const retryRefreshMs = 3_000;
 /** A click without an answer after this time shows a notice. */
 const slowMs = 3_000;
+/** The server writes to the stream every 10 s, so a longer silence shows that it is gone. */
+const silentMs = 15_000;
 
-let streamState = "lost";
-/** When regions began to fail to refresh; undefined while they succeed. */
-let staleSince;
-let refreshedAt = Date.now();
+let isStreaming = false;
+/** "stale" while the controller does not answer, "expired" after the login has ended, and otherwise undefined. */
+let trouble;
+let contactAt = Date.now();
 let isRetrying = false;
+/** The IDs of the regions whose last refresh has failed. */
+const failing = new Set();
 /** Changes that arrived while the tab was hidden. */
 const missed = new Set();
+/** Asks for the stream, which opens again if it has ended. */
+let reportVisibility = () => {};
 
 function notifyRegions(name) {
   if (document.hidden) missed.add(name);
   else document.getElementById("live")?.dispatchEvent(new CustomEvent(name));
 }
 
-function setStreamState(state) {
-  streamState = state;
-  // The session has ended; the reload leads to the login page and back.
-  if (state === "ended") location.reload();
+/** `heardAt` is when the stream last had data. */
+function setStreamState(state, heardAt = 0) {
+  const wasStreaming = isStreaming;
+  isStreaming = state === "live";
+  contactAt = Math.max(contactAt, heardAt);
+  if (state === "ended") return endLogin();
+  if (state === "lost" && wasStreaming && Date.now() - contactAt > silentMs) trouble ??= "stale";
+  // A refresh shows whether the controller is gone, or back.
+  if (isStreaming ? trouble : wasStreaming) notifyRegions("tick");
   showLive();
 }
 
-/** "Live" only while events arrive and every refresh succeeds; otherwise the time of the last refresh. */
+/** Whether leaving the page would lose something: typed input, or a preview of it. */
+function hasInput() {
+  return document.querySelector("form[data-typed], [data-again]") !== null;
+}
+
+/** The login page leads back here. If that would lose input, the banner asks for the new token instead. */
+function endLogin(mustStay = hasInput()) {
+  if (!mustStay && trouble !== "expired") return location.reload();
+  trouble = "expired";
+  showLive();
+}
+
+/** "Live" only while events arrive and every refresh succeeds. Old data is grey, below a banner with the time of the last contact. */
 function showLive() {
-  const mark = document.getElementById("stream");
-  if (!mark) return;
-  const isLive = streamState === "live" && staleSince === undefined;
+  const [mark, banner] = [document.getElementById("stream"), document.getElementById("stale")];
+  document.documentElement.dataset.trouble = (banner && trouble) ?? "";
+  if (!mark || !banner) return;
+  const isLive = isStreaming && trouble === undefined;
   mark.dataset.tone = isLive ? "good" : "warning";
-  const since = clock.format(staleSince ?? refreshedAt);
-  const { on, off, stale } = mark.dataset;
-  const text = isLive ? on : staleSince === undefined ? off : stale.replace("{time}", since);
-  setText(mark.querySelector("span"), text);
+  setText(mark.querySelector("span"), isLive ? banner.dataset.live : banner.dataset.waiting);
+  setText(banner.querySelector("time"), formats.withZone(formats.clock, contactAt));
 }
 
 function isRegion(element) {
@@ -42,7 +64,7 @@ function isRegion(element) {
 }
 
 function refreshFailed() {
-  staleSince ??= refreshedAt;
+  trouble ??= "stale";
   showLive();
   if (isRetrying) return;
   isRetrying = true;
@@ -52,10 +74,14 @@ function refreshFailed() {
   }, retryRefreshMs);
 }
 
-function refreshed() {
-  refreshedAt = Date.now();
-  if (staleSince === undefined) return;
-  staleSince = undefined;
+function refreshed(region) {
+  contactAt = Date.now();
+  // The other regions are as old as they were until they have refreshed too.
+  failing.delete(region.id);
+  for (const id of failing) if (!document.getElementById(id)) failing.delete(id);
+  if (trouble === undefined || failing.size > 0) return;
+  trouble = undefined;
+  notice(undefined);
   showLive();
 }
 
@@ -67,9 +93,20 @@ function notice(key, text) {
   setText(place, key === undefined ? "" : (text ?? place.dataset[key]));
 }
 
+function noticeOf({ headers }) {
+  const text = headers.get("X-Notice");
+  return text === null ? undefined : decodeURIComponent(text);
+}
+
+/** A form that may have been stored although no answer came. */
+function isWrite({ sourceElement: form }) {
+  return form.elements?.request !== undefined;
+}
+
 const slow = new WeakMap();
 document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
-  if (isRegion(ctx.sourceElement)) return;
+  // A request with a timeout of its own is expected to take long.
+  if (isRegion(ctx.sourceElement) || ctx.request.timeout) return;
   slow.set(
     ctx,
     setTimeout(() => notice("slow"), slowMs),
@@ -77,27 +114,44 @@ document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
 });
 document.addEventListener("htmx:after:request", (event) => {
   const { ctx } = event.detail;
-  // A proxy answers with its own login page, which does not belong into a region.
-  if (ctx.response.status === 403 && isRegion(ctx.sourceElement)) {
+  const { status } = ctx.response;
+  const isRefresh = isRegion(ctx.sourceElement);
+  // A proxy answers with its own login page, which must not replace ours.
+  const isForeign = !ctx.text.includes('id="main"');
+  if (status === 401 || (status === 403 && isForeign)) {
+    const mustStay = hasInput() || ctx.request.method === "POST";
+    if (ctx.hx.redirect && ctx.target === document.body && !mustStay) return;
     event.preventDefault();
-    return location.reload();
+    return endLogin(mustStay);
   }
-  // The server has refused a form without reading it, so only this page has the input.
-  const refusal = ctx.response.headers.get("X-Notice");
-  if (refusal !== null && !isRegion(ctx.sourceElement)) {
-    event.preventDefault();
-    return notice("refused", decodeURIComponent(refusal));
-  }
-  const isGood = ctx.response.status < 500;
-  if (!isRegion(ctx.sourceElement)) notice(undefined);
-  else if (isGood) refreshed();
-  else refreshFailed();
+  if (isRefresh) return status < 500 ? refreshed(ctx.sourceElement) : requestFailed(ctx);
+  // The server has refused a form without reading it, or a proxy has not reached it, so only this page has the input.
+  const refusal = noticeOf(ctx.response);
+  if (refusal === undefined && !(status >= 500 && isForeign)) return notice(undefined);
+  event.preventDefault();
+  if (refusal === undefined) requestFailed(ctx);
+  else notice("refused", refusal);
 });
 document.addEventListener("htmx:finally:request", ({ detail: { ctx } }) => clearTimeout(slow.get(ctx)));
-document.addEventListener("htmx:error", ({ detail: { ctx } }) => {
-  if (!ctx?.request) return;
-  if (isRegion(ctx.sourceElement)) refreshFailed();
-  else notice("away");
+document.addEventListener("htmx:error", ({ detail: { ctx } }) => ctx?.request && requestFailed(ctx));
+document.addEventListener("htmx:after:swap", showLive);
+
+function requestFailed(ctx) {
+  if (!isRegion(ctx.sourceElement)) return notice(isWrite(ctx) ? "unanswered" : "away");
+  failing.add(ctx.sourceElement.id);
+  refreshFailed();
+}
+
+document.addEventListener("submit", async (event) => {
+  const { target: form, submitter } = event;
+  if (!form.closest("#expired")) return;
+  event.preventDefault();
+  const answer = await sendQuietly(form, submitter, "follow").catch(() => notice("away"));
+  if (!answer) return;
+  if (!answer.ok) return notice("away", noticeOf(answer));
+  form.reset();
+  reportVisibility();
+  notifyRegions("tick");
 });
 
 function connect() {
@@ -111,9 +165,10 @@ function connect() {
     else own.close();
   };
   if (worker) {
-    worker.port.onmessage = ({ data }) => (data.name ? notifyRegions(data.name) : setStreamState(data.state));
+    worker.port.onmessage = ({ data }) =>
+      data.name ? notifyRegions(data.name) : setStreamState(data.state, data.heardAt);
   }
-  const reportVisibility = () => setVisibility(document.hidden ? "hidden" : "visible");
+  reportVisibility = () => setVisibility(document.hidden ? "hidden" : "visible");
   document.addEventListener("visibilitychange", () => {
     reportVisibility();
     if (document.hidden) return;
@@ -122,7 +177,11 @@ function connect() {
   });
   addEventListener("pagehide", () => setVisibility("closed"));
   addEventListener("pageshow", (event) => event.persisted && reportVisibility());
-  setInterval(() => document.hidden || setVisibility("visible"), visibleEveryMs);
+  setInterval(() => {
+    if (document.hidden) return;
+    setVisibility("visible");
+    if (!isStreaming) notifyRegions("tick");
+  }, visibleEveryMs);
   reportVisibility();
 }
 

@@ -10,8 +10,9 @@ globalThis.EventStream = class EventStream {
   #lastId = "";
   #abort;
   #wasLive = false;
+  #heardAt = 0;
 
-  /** `onEvent` gets each topic; `onState` gets "live", "lost", or "ended" when the session is over. */
+  /** `onEvent` gets each topic; `onState` gets "live", "lost", or "ended" when the session is over, and when data last came. */
   constructor(workerUrl, onEvent, onState) {
     // The console may be under a sub-path.
     this.url = new URL("../events", new URL(workerUrl, location.href));
@@ -31,7 +32,7 @@ globalThis.EventStream = class EventStream {
       const startedAt = Date.now();
       const end = await this.#read(abort.signal).catch(() => "lost");
       if (abort.signal.aborted) return;
-      this.onState(end);
+      this.onState(end, this.#heardAt);
       if (end === "ended") break;
       failures = Date.now() - startedAt > retryMaxMs ? 1 : failures + 1;
       const pauseMs = Math.min(retryMaxMs, retryMinMs * 2 ** (failures - 1)) * (0.75 + Math.random() / 2);
@@ -73,6 +74,7 @@ globalThis.EventStream = class EventStream {
       let rest = "";
       for await (const text of chunks(answer.body.pipeThrough(new TextDecoderStream()))) {
         restartTimer();
+        this.#heardAt = Date.now();
         const events = (rest + text).split("\n\n");
         rest = events.pop();
         for (const event of events) this.#dispatch(event);

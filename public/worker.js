@@ -11,9 +11,9 @@ let state = "lost";
 const stream = new EventStream(
   location.href,
   (name) => postToAll({ name }),
-  (now) => {
+  (now, heardAt) => {
     state = now;
-    postToAll({ state });
+    postToAll({ state, heardAt });
   },
 );
 

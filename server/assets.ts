@@ -7,6 +7,7 @@ import baseCss from "../public/base.css" with { type: "text" };
 import chartsCss from "../public/charts.css" with { type: "text" };
 import componentsCss from "../public/components.css" with { type: "text" };
 import formsCss from "../public/forms.css" with { type: "text" };
+import formsJs from "../public/forms.js" with { type: "text" };
 import iconSvg from "../public/icon.svg" with { type: "text" };
 import layoutCss from "../public/layout.css" with { type: "text" };
 import liveJs from "../public/live.js" with { type: "text" };
@@ -44,7 +45,7 @@ export const assets: ReadonlyMap<string, Asset> = new Map([
   ["console.css", assetOf(styles.join("\n"), css)],
   ["icon.svg", assetOf(iconSvg, "image/svg+xml")],
   // One file: a deferred htmx starts by its own timer, which can fire before the next script has loaded.
-  ["console.js", assetOf([htmxJs, appJs, streamJs, liveJs].join("\n;\n"), javascript)],
+  ["console.js", assetOf([htmxJs, appJs, formsJs, streamJs, liveJs].join("\n;\n"), javascript)],
   ["worker.js", assetOf([streamJs, workerJs].join("\n;\n"), javascript)],
 ]);
 

@@ -29,8 +29,15 @@ import type { ConsoleEnv, PageContext } from "./routes/context.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
 import { serveEvents } from "./routes/events.ts";
 import { readForms } from "./routes/forms.ts";
-import { identifyRequest, requireClusterWide, requireSession, savePreferences } from "./routes/guard.ts";
+import {
+  identifyRequest,
+  requireClusterWide,
+  requireSession,
+  requireValidToken,
+  savePreferences,
+} from "./routes/guard.ts";
 import { loginRoutes } from "./routes/login.tsx";
+import { writeOnce } from "./routes/once.ts";
 import { refuseAsTooLarge, takeTurns } from "./routes/overload.ts";
 import { addressPages } from "./routes/pages/addresses.tsx";
 import { networkPages } from "./routes/pages/network.tsx";
@@ -44,6 +51,7 @@ import { writeRoutes } from "./routes/writes.tsx";
 import { strictHeaders } from "./strict_headers.ts";
 import { addSubPath, subPathOf, withoutSubPath } from "./sub_path.ts";
 import type { Installation } from "./views/login.tsx";
+import { safeModePath } from "./views/paths.ts";
 
 export interface ConsoleOptions {
   port: ConsolePort;
@@ -73,6 +81,9 @@ export interface ConsoleOptions {
   shadow?: (() => ShadowReport) | undefined;
 }
 
+/** The forms that write to the API server, or whose work is limited by a rate. */
+const writingPaths = ["/apply", safeModePath, "/setup", "/setup/test", "/diagnostics/bundle"];
+
 /** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
   const { port, auth, sessionKey, diagnostics, setup, tenantOf } = options;
@@ -89,7 +100,7 @@ export function createConsole(options: ConsoleOptions): Hono {
     sessionKey,
     logouts: options.logouts,
     now: () => port.now(),
-    isBehindTls: baseUrl?.protocol === "https:",
+    tlsHost: baseUrl?.protocol === "https:" ? baseUrl.host : undefined,
   });
   const hub = new Hub(port, Date.now, options.fault);
   const load = new ConsoleLoad(options.cpuMs ?? (() => 0));
@@ -108,6 +119,8 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.route("/api/v1", apiRoutes(portOf, tokens, subPath));
   app.use(requireSession);
   app.use(requireClusterWide);
+  app.on("POST", [...writingPaths, "/preview", "/reserve", "/diagnostics/probe"], requireValidToken(logins));
+  app.on("POST", writingPaths, writeOnce());
   app.get(
     "/events",
     serveEvents(hub, load, (c) => logins.isActive(c.var.session)),

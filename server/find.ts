@@ -1,14 +1,6 @@
-import { parseRange } from "#core/config/mod.ts";
-import {
-  type AddressRange,
-  formatAddress,
-  parseAddress,
-  parseMac,
-  rangeContains,
-  rangesOverlap,
-} from "#core/net/mod.ts";
-import type { PoolSummary } from "#core/report/mod.ts";
-import { grouped } from "#core/report/mod.ts";
+import { type AddressRange, parseAddress, parseMac, rangeContains } from "#core/net/mod.ts";
+import { grouped, searchedText } from "#core/report/mod.ts";
+import { isPoolFound, overlaps, rangeOf } from "./pool_search.ts";
 import type { ConsolePort } from "./ports.ts";
 import {
   historyPath,
@@ -22,7 +14,7 @@ import {
 
 /** One result of a search. */
 export interface Found {
-  kind: "address" | "free" | "heldBack" | "service" | "pool" | "node" | "peer" | "host" | "history";
+  kind: "address" | "free" | "heldBack" | "service" | "pool" | "node" | "peer" | "host" | "history" | "more";
   name: string;
   /** Its address, pool or state, to distinguish results with the same name. */
   more?: string;
@@ -42,20 +34,30 @@ interface Wanted {
 /** Results per kind; a link leads to the full list. */
 const eachMax = 6;
 
+const inList = (path: string) => (search: string) => listPath(path, { search });
+
+/** Each kind of result, with the page that has all of them. */
+const sources: [(wanted: Wanted, port: ConsolePort) => Found[], (text: string) => string][] = [
+  [addresses, inList("/pools")],
+  [services, inList("/services")],
+  [pools, inList("/pools")],
+  [nodes, inList("/speakers")],
+  [peers, inList("/bgp")],
+  [macs, () => "/speakers"],
+];
+
 /** Finds names, addresses, prefixes, AS numbers and MACs: exact matches first, then the rest by kind. */
 export function find(typed: string, port: ConsolePort): Found[] {
-  const lower = typed.trim().toLowerCase();
-  if (lower === "") return [];
-  const [address, mac] = [parseAddress(lower), parseMac(lower.replaceAll("-", ":"))];
-  const text = address ? formatAddress(address) : (mac ?? lower);
-  const wanted = {
-    text,
-    range: address ? { first: address, last: address } : rangeOf(text),
-    isMac: mac !== undefined,
-  };
-  const found = [addresses, services, pools, nodes, peers, macs].flatMap((source) =>
-    source(wanted, port).slice(0, eachMax),
-  );
+  const searched = searchedText(typed);
+  if (searched === "") return [];
+  const mac = parseMac(searched.replaceAll("-", ":"));
+  const text = mac ?? searched;
+  const wanted = { text, range: rangeOf(text), isMac: mac !== undefined };
+  const found = sources.flatMap(([source, listOf]) => {
+    const all = source(wanted, port);
+    if (all.length <= eachMax) return all;
+    return [...all.slice(0, eachMax), result("more", text, undefined, listOf(text), false)];
+  });
   return grouped(found, ({ href }) => href)
     .map(([first]) => first)
     .sort((a, b) => Number(b.isExact) - Number(a.isExact));
@@ -71,30 +73,21 @@ function result(
   return { kind, name, more, href, isExact };
 }
 
-function rangeOf(text: string): AddressRange | undefined {
-  const range = parseRange(text);
-  return "code" in range ? undefined : range;
-}
-
 function isIn(range: AddressRange | undefined, text: string): boolean {
   const address = range && parseAddress(text);
   return address !== undefined && range !== undefined && rangeContains(range, address);
-}
-
-function overlaps({ ranges }: PoolSummary, range: AddressRange | undefined): boolean {
-  return range !== undefined && ranges.map(rangeOf).some((own) => own && rangesOverlap(own, range));
 }
 
 /** The addresses in use within a prefix. A single address is also found if it is free. */
 function addresses({ text, range }: Wanted, port: ConsolePort): Found[] {
   const isSingle = parseAddress(text) !== undefined;
   const matching = port.pools().filter((pool) => overlaps(pool, range));
-  return matching.slice(0, eachMax).flatMap(({ name: pool }): Found[] => {
+  return matching.slice(0, eachMax + 1).flatMap(({ name: pool }): Found[] => {
     const { holders = [], cells = [] } = port.pool(pool) ?? {};
     const held = holders
       .values()
       .filter(({ address }) => isIn(range, address))
-      .take(eachMax)
+      .take(eachMax + 1)
       .toArray();
     if (held.length > 0 || !isSingle)
       return held.flatMap(({ address, services: all }) =>
@@ -109,7 +102,7 @@ function addresses({ text, range }: Wanted, port: ConsolePort): Found[] {
 }
 
 function services({ text }: Wanted, port: ConsolePort): Found[] {
-  const { rows } = port.services({ ...serviceQueryDefault, search: text, pageSize: eachMax });
+  const { rows } = port.services({ ...serviceQueryDefault, search: text, pageSize: eachMax + 1 });
   return rows.map(({ namespace, name, addresses: own }) => {
     const fullName = `${namespace}/${name}`;
     const href = servicePath(namespace, name);
@@ -118,12 +111,10 @@ function services({ text }: Wanted, port: ConsolePort): Found[] {
   });
 }
 
-function pools({ text, range }: Wanted, port: ConsolePort): Found[] {
+function pools({ text }: Wanted, port: ConsolePort): Found[] {
   return port
     .pools()
-    .filter(
-      (pool) => `${pool.name} ${pool.ranges.join(" ")}`.toLowerCase().includes(text) || overlaps(pool, range),
-    )
+    .filter((pool) => isPoolFound(pool, text))
     .map(({ name, ranges }) =>
       result("pool", name, ranges.slice(0, 2).join(", "), poolPath(name), name === text),
     );

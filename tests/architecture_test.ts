@@ -72,7 +72,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "bytes",
     "reason",
   ],
-  setup: ["report", "cluster", "config", "net", "reason"],
+  setup: ["schema", "report", "cluster", "config", "net", "reason"],
   history: ["report", "cluster", "config"],
   bfd: ["net", "bytes"],
   delivery: ["net", "bytes"],

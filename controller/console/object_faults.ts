@@ -9,8 +9,9 @@ import {
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
-import { type Reason, reasonText } from "#core/reason/mod.ts";
-import { lintFindings, type Prediction, secretPath } from "#core/report/mod.ts";
+import type { AddressText } from "#core/net/mod.ts";
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import { type Effects, lintFindings, type Prediction, secretPath } from "#core/report/mod.ts";
 import { configObject, hasCode, type KubeClient, type KubeObject, resources, secretFacts } from "#k8s/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
 import type { FieldNote, ObjectName, Preview, WritableKind } from "#server/ports.ts";
@@ -74,9 +75,38 @@ export async function secretFaults(
   return notesOf(issues.filter((issue) => issue.name === metadata.name && issue.path === secretPath));
 }
 
+/** Whether the object would be rejected, or is a Service whose new request nothing would fulfil. */
+export function isIneffective(
+  prediction: Prediction,
+  effects: Effects,
+  { kind, namespace, name }: ObjectName,
+): boolean {
+  if (kind !== "Service")
+    return (
+      prediction.after.configuration?.issues.some((issue) => issue.kind === kind && issue.name === name) ??
+      false
+    );
+  const key = `${namespace}/${name}`;
+  return [...effects.refused, ...effects.unreachable].some(({ service }) => service === key);
+}
+
+/** The Services that lost an address with their pool, and would not get it back although a pool has it again. */
+function withoutFormerAddress({ before, after }: Prediction): FieldNote[] {
+  const returned = (service: string): AddressText[] =>
+    after.allocations
+      .returnedAddresses(service)
+      .filter((each) => !before.allocations.returnedAddresses(service).includes(each));
+  return [...after.ownServices.keys()].flatMap((service) =>
+    returned(service).map((address) => ({
+      path: "",
+      why: reason("predict.not-former", { service, address }),
+    })),
+  );
+}
+
 /**
- * The warnings for a preview: those of the API server, as reasons where they are known, and the validation errors that a later
- * object can solve.
+ * The warnings for a preview: those of the API server, as reasons where they are known, the validation errors that a later
+ * object can solve, and the findings about the object.
  */
 export function warningsOf(
   prediction: Prediction,
@@ -84,7 +114,13 @@ export function warningsOf(
   texts: readonly string[],
 ): Preview["warnings"] {
   const issues = prediction.after.configuration?.issues ?? [];
-  const own = notesOf(issues.filter((issue) => issue.kind === kind && issue.name === name));
+  const isOwn = (one: { kind: string; name: string }): boolean => one.kind === kind && one.name === name;
+  // The webhook does not warn of a missing advertisement, which is usually the next object in the file.
+  const unadvertised =
+    kind === "IPAddressPool"
+      ? lintFindings(prediction.after).filter(({ why }) => why.code === "lint.pool-unadvertised")
+      : [];
+  const own = notesOf([...issues, ...unadvertised].filter(isOwn));
   // The webhook sums up effects that the preview lists anyway.
   const rest = [...new Set(texts).difference(new Set(effectWarnings(prediction, undefined)))];
   const known = rest.length === 0 ? [] : [...issues, ...lintFindings(prediction.after)];
@@ -93,7 +129,6 @@ export function warningsOf(
   const others = rest
     .filter((text) => !own.some(({ why }) => says(text, why)))
     .map((text) => {
-      const isOwn = (one: { kind: string; name: string }): boolean => one.kind === kind && one.name === name;
       const found = known.find(
         (one) => (isOwn(one) || text.includes(`"${one.name}"`)) && says(text, one.why),
       );
@@ -103,5 +138,5 @@ export function warningsOf(
         why: found.why,
       };
     });
-  return [...own, ...others];
+  return [...own, ...others, ...(kind === "IPAddressPool" ? withoutFormerAddress(prediction) : [])];
 }

@@ -1,5 +1,7 @@
 import { peersOfPool } from "#core/config/mod.ts";
 import {
+  existingPeer,
+  firstAddresses,
   freePoolName,
   freeRange,
   freeRun,
@@ -18,6 +20,7 @@ import type {
   AddressTest,
   Change,
   ConsolePort,
+  RangeCheck,
   SetupFailure,
   SetupPort,
   Suggestion,
@@ -31,8 +34,12 @@ import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 const scanKeptMs = 10_000;
 /** If a speaker is busy, the next one is asked. */
 const scannersMax = 3;
+/** A speaker asks for this many addresses in one scan, which takes three seconds. */
+const scannedMax = 11;
 
-type Scan = { used: string[]; checkedBy?: string };
+type Scan = Pick<RangeCheck, "used" | "checkedBy">;
+/** Lets the node find the addresses that hosts use. The result is undefined if it cannot. */
+type Ask = (node: string) => Promise<string[] | undefined>;
 
 /** The console's guide to the first pool: it suggests a free range, creates the objects with the user's token, and tests them. */
 export class Setup implements SetupPort {
@@ -58,22 +65,36 @@ export class Setup implements SetupPort {
   async suggest({ mayAsk }: { mayAsk: boolean }): Promise<Suggestion> {
     const { state } = this.context.loop;
     const pool = freePoolName(state);
-    const subnet = nodeSubnet(state);
-    if (!subnet) return { pool };
-    const { used, checkedBy }: Scan = mayAsk ? await this.#recentScan(subnet) : { used: [] };
-    return { pool, subnet: subnet.prefix, range: freeRange(subnet.candidates, used), checkedBy };
+    const [subnet, peer] = [nodeSubnet(state), existingPeer(state)];
+    if (!subnet) return { pool, peer };
+    const { candidates } = subnet;
+    const { used, checkedBy }: Scan = mayAsk
+      ? await this.#recentScan(candidates.join(), subnet, (node) => this.#usedAmong(candidates, node))
+      : { used: [] };
+    return { pool, peer, subnet: subnet.prefix, range: freeRange(candidates, used), checkedBy };
   }
 
-  #recentScan(subnet: NodeSubnet): Promise<Scan> {
-    const [at, key] = [this.context.clock.steady(), subnet.candidates.join()];
+  async check(typed: string): Promise<RangeCheck> {
+    const { state } = this.context.loop;
+    const subnet = nodeSubnet(state);
+    const { addresses, hasMore } = firstAddresses(typed, scannedMax);
+    // Our own nodes answer for the addresses of Services.
+    const unheld = addresses.filter((address) => !state.groups.isHeld(address));
+    if (!subnet || unheld.length === 0) return { used: [] };
+    const scan = await this.#recentScan(unheld.join(), subnet, (node) => this.#probes.scan(node, unheld));
+    return { ...scan, onlyFirst: hasMore ? addresses.length : undefined };
+  }
+
+  #recentScan(key: string, subnet: NodeSubnet, ask: Ask): Promise<Scan> {
+    const at = this.context.clock.steady();
     if (this.#scan?.key !== key || at - this.#scan.at > scanKeptMs)
-      this.#scan = { at, key, result: this.#askNetwork(subnet) };
+      this.#scan = { at, key, result: this.#askNetwork(subnet, ask) };
     return this.#scan.result;
   }
 
-  async #askNetwork({ nodes, candidates }: NodeSubnet): Promise<Scan> {
+  async #askNetwork({ nodes }: NodeSubnet, ask: Ask): Promise<Scan> {
     for (const node of nodes.slice(0, scannersMax)) {
-      const used = await this.#usedAmong(candidates, node);
+      const used = await ask(node);
       if (used) return { used, checkedBy: node };
     }
     return { used: [] };

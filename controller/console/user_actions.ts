@@ -41,7 +41,7 @@ import type {
 import type { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
 import { lineDiff } from "./line_diff.ts";
-import { faultsOf, secretFaults, warningsOf } from "./object_faults.ts";
+import { faultsOf, isIneffective, secretFaults, warningsOf } from "./object_faults.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
 import { checkSize, shownPart, shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
@@ -160,12 +160,14 @@ export class UserActions implements ActionPort {
       const prediction = await this.#predict(
         rejected.length > 0 ? { type: "tick" } : this.#eventOf(target, after),
       );
+      const effects = prediction.effects();
       return {
         target,
         text,
         lines: lineDiff(before ? shownText(before) : "", text),
         warnings: [...rejected, ...warningsOf(prediction, target, warnings)].slice(0, notesMax),
-        effects: prediction.effects(),
+        effects,
+        isIneffective: after && (rejected.length > 0 || isIneffective(prediction, effects, target)),
         outcome: prediction.outcome(),
         owner: before && ownerOf(before),
         change:
@@ -174,6 +176,19 @@ export class UserActions implements ActionPort {
             : change,
       };
     });
+  }
+
+  async inEffect(token: string, change: Change): Promise<ObjectName | undefined> {
+    const client = this.#clientOf(token);
+    const found = await attempt(async () => {
+      const { target, before, after } = await this.#prepare(client, change);
+      if (!after) return undefined;
+      if (before) return Bun.deepEquals(writtenPart(before), after) ? target : undefined;
+      // The API server has filled in defaults.
+      return Bun.deepMatch(writtenPart(after), await this.#get(client, target)) ? target : undefined;
+    });
+    if (found.ok) return found.value;
+    return change.what === "delete" && found.refusal.code === "missing" ? change.target : undefined;
   }
 
   apply(token: string, change: Change, sending?: (target: ObjectName) => void): Promise<Outcome<ObjectName>> {

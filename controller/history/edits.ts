@@ -67,7 +67,10 @@ export class EditRecorder {
     cache.subscribe({
       changed: (after, before, _, managedFields) => {
         const { namespace, name } = after;
-        if (before && before.annotations !== after.annotations)
+        if (
+          before &&
+          (before.annotations !== after.annotations || before.loadBalancerIP !== after.loadBalancerIP)
+        )
           this.#record({ apiVersion: "v1", kind, namespace, name }, before, after, managedFields);
       },
       removed: () => {},

@@ -223,6 +223,7 @@ export class ClusterState {
     // A prediction shows how things end.
     this.#allocations = new ServiceAllocations(
       basis ? { loadBalancerClass } : { loadBalancerClass, restoreMs, sharingGraceMs },
+      basis?.allocations,
     );
   }
 

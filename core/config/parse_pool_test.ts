@@ -52,7 +52,7 @@ describe("parseConfig() of an IPAddressPool", () => {
   test("returns the complete message", () => {
     const { issues } = parse(pool("a", { addresses: ["192.168.1.250-192.168.1.240"] }));
     expect(issues[0]?.message).toBe(
-      'spec.addresses[0]: "192.168.1.250-192.168.1.240" is not a range: the start is above the end; write it as first-last with first <= last, or as a CIDR such as 192.168.1.0/24',
+      'spec.addresses[0]: "192.168.1.250-192.168.1.240" is not a range: the start is above the end; write it as first-last with first <= last, or as a CIDR',
     );
   });
 

@@ -6,10 +6,11 @@ import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
 export type Edit = NonNullable<HistoryRow["edit"]>;
 export type EditedField = Edit["fields"][number];
 
-/** The part of an object that is compared. Of a Service or a Node only this product's annotations count. */
+/** The part of an object that is compared. Of a Service or a Node only this product's annotations and a requested address count. */
 export interface Written extends Annotated {
   readonly labels?: Readonly<Record<string, string>>;
   readonly spec?: unknown;
+  readonly loadBalancerIP?: string;
 }
 
 /** The length limit of the JSON of all fields of one change. */
@@ -45,10 +46,14 @@ function withheld({ path, before, after }: EditedField, why: "password" | "size"
 }
 
 /** Small and important fields come first, because the last ones may not fit. */
-function partOf(kind: string, { labels = {}, annotations = {}, spec = {} }: Written = {}): object {
+function partOf(
+  kind: string,
+  { labels = {}, annotations = {}, spec = {}, loadBalancerIP }: Written = {},
+): object {
   const kept = Object.entries(annotations).filter(([name]) => isConfiguration(kind, name));
   const metadata = { annotations: Object.fromEntries(kept) };
-  return kind === "Service" || kind === "Node" ? { metadata } : { spec, metadata: { labels, ...metadata } };
+  if (kind === "Service") return { metadata, spec: { loadBalancerIP: loadBalancerIP || undefined } };
+  return kind === "Node" ? { metadata } : { spec, metadata: { labels, ...metadata } };
 }
 
 /**

@@ -59,6 +59,7 @@ export { defaultHoldSeconds } from "./router_timeouts.ts";
 export { acceptedRoutes } from "./routing.ts";
 export { safeModeSummary } from "./safe_mode.ts";
 export { safeModeOutcome } from "./safe_mode_outcome.ts";
+export { searchedText } from "./searched_text.ts";
 export { type Harm, type ServiceVerdict, serviceVerdicts } from "./service_verdicts.ts";
 export { serviceDetail, servicePage, serviceRow } from "./services.ts";
 export {

@@ -21,6 +21,7 @@ import { poolRefusals } from "./pool_refusals.ts";
 import { problemsByService } from "./problems/explained.ts";
 import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import { proofsOf, triesOf, whyUnchecked } from "./proofs.ts";
+import { searchedText } from "./searched_text.ts";
 import { healthOf, isLosing, shownPhase } from "./service_verdicts.ts";
 import type {
   ServiceCounts,
@@ -42,7 +43,7 @@ export function servicePage(
   upShares?: ReadonlyMap<string, number>,
 ): ServicePage {
   const { namespaces, descending } = query;
-  const matches = searchFor(state, query.search.trim().toLowerCase());
+  const matches = searchFor(state, searchedText(query.search));
   const found = byName(state)
     .filter((key) => (namespaces?.includes(namespaceOf(key)) ?? true) && matches(key))
     .map((key) => state.services.get(key) as ServiceRecord);
@@ -52,9 +53,13 @@ export function servicePage(
     ({ key }) => shownPhase(state, key) ?? healthOf(state, key) ?? "pending",
   );
   const assigned = found.filter(({ status }) => status !== "pending");
-  const lists = { ...byHealth, ...byStatus, all: found, assigned, unchecked: byHealth.announced };
+  const { losing } = Object.groupBy(byHealth.announced ?? [], ({ key }) =>
+    isLosing(state, key) ? "losing" : "other",
+  );
+  const lists = { ...byHealth, ...byStatus, all: found, assigned, unchecked: byHealth.announced, losing };
   const countOf = (filter: ServiceQuery["state"]): number | undefined =>
-    lists[filter]?.length ?? (filter === "starting" || filter === "paused" ? undefined : 0);
+    lists[filter]?.length ??
+    (filter === "starting" || filter === "paused" || filter === "losing" ? undefined : 0);
   const counts = Object.fromEntries(serviceStates.map((one) => [one, countOf(one)])) as ServiceCounts;
   const wanted = lists[query.state] ?? [];
   if (descending) wanted.reverse();
@@ -70,12 +75,17 @@ export function servicePage(
 /** Names, addresses and pools are lower case already. */
 function searchFor(state: ClusterState, text: string): (service: string) => boolean {
   const { allocations, groups, speakers } = state;
+  if (text.startsWith("pool:"))
+    return (service) =>
+      groups.addressesOf(service).length > 0 && `pool:${allocations.announced(service)?.pool}` === text;
+  const isAddress = parseAddress(text) !== undefined;
   const isNode = speakers.announcers.states().some(({ node }) => node.includes(text));
   return (service) => {
     if (service.includes(text)) return true;
     const addresses = groups.addressesOf(service);
     if (addresses.some((address) => address.includes(text))) return true;
     if (addresses.length > 0 && allocations.announced(service)?.pool?.includes(text)) return true;
+    if (isAddress && otherAddressesOf(allocations.view(service) ?? {}).includes(text)) return true;
     if (!isNode) return false;
     const isFound = (node: string): boolean => node.includes(text);
     return (
@@ -83,6 +93,12 @@ function searchFor(state: ClusterState, text: string): (service: string) => bool
       addresses.some((address) => speakers.announcers.answeringFor(address).some(isFound))
     );
   };
+}
+
+/** The cluster IPs, and the addresses that the Service asks for. */
+function otherAddressesOf(view: Partial<ServiceView>): string[] {
+  const asked = asksOf(view)?.addresses?.split(",") ?? [];
+  return [...(view.clusterIPs ?? []), ...(view.externalIPs ?? []), ...asked.map((each) => each.trim())];
 }
 
 type Order = (a: ServiceRecord, b: ServiceRecord) => number;
@@ -203,7 +219,10 @@ export function serviceDetail(state: ClusterState, service: string): ServiceDeta
 
 function asksOf(view: Partial<ServiceView>): ServiceDetail["asks"] {
   const { addressPool, loadBalancerIps, reserve } = serviceAnnotations;
-  const [pool, addresses] = [addressPool.text(view) || undefined, loadBalancerIps.text(view) || undefined];
+  const [pool, addresses] = [
+    addressPool.text(view) || undefined,
+    loadBalancerIps.text(view) || view.loadBalancerIP || undefined,
+  ];
   const isReserved = reserve.read(view) || undefined;
   return pool || addresses || isReserved ? { pool, addresses, isReserved } : undefined;
 }

@@ -1,4 +1,5 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
+import { parseRange } from "#core/config/mod.ts";
 import { compareText } from "#core/equal/mod.ts";
 import {
   addressOfText,
@@ -14,6 +15,7 @@ import {
   prefixToRange,
   rangeContains,
 } from "#core/net/mod.ts";
+import { rangesIn } from "./typed.ts";
 
 /** The subnet in which most nodes have their address. */
 export interface NodeSubnet {
@@ -109,4 +111,17 @@ export function freeRun(candidates: readonly string[], used: readonly string[]):
     if (run.length >= best.length) best = run;
   }
   return best.map(formatAddress);
+}
+
+/** The first `limit` addresses of the typed ranges, and whether they have more. A range that cannot be read counts as more. */
+export function firstAddresses(typed: string, limit: number): { addresses: string[]; hasMore: boolean } {
+  const addresses: string[] = [];
+  for (const range of rangesIn(typed).map(parseRange)) {
+    if ("code" in range) return { addresses, hasMore: true };
+    for (let { value } = range.first; value <= range.last.value; value++) {
+      if (addresses.length === limit) return { addresses, hasMore: true };
+      addresses.push(formatAddress({ ...range.first, value }));
+    }
+  }
+  return { addresses, hasMore: false };
 }

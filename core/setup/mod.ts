@@ -8,8 +8,9 @@
  * routerSide(state, "router")?.frr;
  * ```
  */
-export { freeRange, freeRun, type NodeSubnet, nodeSubnet } from "./free_range.ts";
+export { firstAddresses, freeRange, freeRun, type NodeSubnet, nodeSubnet } from "./free_range.ts";
 export {
+  existingPeer,
   freePoolName,
   planSetup,
   type SetupField,
@@ -19,3 +20,4 @@ export {
 } from "./plan.ts";
 export { type RouterSide, routerSide } from "./router_side.ts";
 export { serviceToTest, type TestStep, testSteps } from "./test_target.ts";
+export { normalized } from "./typed.ts";

@@ -2,8 +2,10 @@ import { type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
 import type { ConfigIssue, Resource } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { lintFindings, storedObject } from "#core/report/mod.ts";
+import { isDnsSubdomain } from "#core/schema/mod.ts";
+import { rangesIn } from "./typed.ts";
 
 /** What the user has typed. */
 export interface SetupRequest {
@@ -25,12 +27,18 @@ export interface SetupObject extends Resource {
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
+export interface SetupIssue extends Pick<ConfigIssue, "why"> {
+  readonly field: SetupField;
+  /** Shown if there is no reason. */
+  readonly message?: string;
+}
+
 export interface SetupPlan {
   /** The objects that do not exist yet. The pool is last, so that no Service gets an address unless all are created. */
   readonly objects: readonly SetupObject[];
   /** Objects of these names exist with other values. */
   readonly taken: readonly SetupObject[];
-  readonly issues: readonly (ConfigIssue & { readonly field: SetupField })[];
+  readonly issues: readonly SetupIssue[];
   /** Allowed, but probably not meant, such as a node's address in the pool. */
   readonly warnings: readonly Reason[];
 }
@@ -46,7 +54,8 @@ export function planSetup(state: ClusterState, request: SetupRequest): SetupPlan
     const isDifferent = ([name, value]: [string, unknown]) => !isEqual(spec?.[name], value);
     return !objects.includes(object) && Object.entries(object.spec).some(isDifferent);
   });
-  if (!state.configuration) return { objects, taken, issues: [], warnings: [] };
+  const typos = typosIn(request);
+  if (!state.configuration) return { objects, taken, issues: typos, warnings: [] };
   const nodes = [...state.nodes.values()];
   const configuration = objects.reduce(
     (before, object) => configurationAfter(before, nodes, { ...object, name: object.metadata.name, object }),
@@ -54,19 +63,46 @@ export function planSetup(state: ClusterState, request: SetupRequest): SetupPlan
   );
   const isOurs = ({ kind, name }: { kind: string; name: string }) =>
     objects.some((object) => object.kind === kind && object.metadata.name === name);
+  const issues = configuration.issues.filter(isOurs).map((issue) => ({ ...issue, field: fieldOf(issue) }));
   return {
     objects,
     taken,
-    issues: configuration.issues.filter(isOurs).map((issue) => ({ ...issue, field: fieldOf(issue) })),
+    issues: [...typos, ...issues.filter(({ field }) => !typos.some((typo) => typo.field === field))],
     warnings: lintFindings(state.after({ type: "configuration", configuration }))
       .filter(isOurs)
       .map(({ why }) => why),
   };
 }
 
+/** What the API server's schema would refuse, so that the configuration's own rules do not check it. */
+function typosIn(request: SetupRequest): SetupIssue[] {
+  const { pool: name, protocol } = request;
+  const why = name === "" ? reason("metadata.no-name") : reason("metadata.name", { name, limit: 253 });
+  const numbers = protocol === "bgp" ? (["peerASN", "myASN"] as const) : [];
+  const isAsNumber = (text: string): boolean =>
+    /^\d+$/.test(text) && Number(text) >= 1 && Number(text) < 2 ** 32;
+  return [
+    ...(isDnsSubdomain(name) ? [] : [{ field: "pool", why } as const]),
+    ...numbers
+      .filter((field) => !isAsNumber(request[field]))
+      .map((field) => ({ field, why: reason("text.as-number", { text: request[field] }) })),
+  ];
+}
+
+/** The router and the AS numbers of an existing BGPPeer, which a further pool will usually share. */
+export function existingPeer({
+  config,
+}: ClusterState): Pick<SetupRequest, "peerAddress" | "peerASN" | "myASN"> | undefined {
+  const { peerAddress, peerASN, myASN } =
+    config.peers.find((each) => each.peerAddress && typeof each.peerASN === "number") ?? {};
+  return (
+    peerAddress && { peerAddress: formatAddress(peerAddress), peerASN: String(peerASN), myASN: String(myASN) }
+  );
+}
+
 function objectsOf(state: ClusterState, request: SetupRequest): SetupObject[] {
   const named = { apiVersion: "metallb.io/v1beta1", metadata: { name: request.pool } };
-  const addresses = request.addresses.split(",").map((range) => range.trim());
+  const addresses = rangesIn(request.addresses);
   const pool: SetupObject = { ...named, kind: "IPAddressPool", spec: { addresses } };
   const spec = { ipAddressPools: [request.pool] };
   if (request.protocol === "layer2") return [{ ...named, kind: "L2Advertisement", spec }, pool];

@@ -20,8 +20,8 @@ export interface LoginOptions {
   now(): WallMs;
   sessionKey?: Promise<Uint8Array | undefined>;
   logouts?: LogoutPort;
-  /** The console's configured address has TLS. */
-  isBehindTls: boolean;
+  /** The host of the console's configured address, if that has TLS. */
+  tlsHost?: string;
 }
 
 /** The sessions of browsers: kept in their cookies, or by a proxy that sends a token with each request. */
@@ -126,7 +126,7 @@ export class Logins {
   }
 
   #setCookie(c: Context, index: number, value: string): void {
-    const secure = isOverTls(c) || this.options.isBehindTls;
+    const secure = isOverTls(c, this.options.tlsHost);
     setCookie(c, cookieNames(c)[index] ?? "", value, {
       path: "/",
       httpOnly: true,
@@ -136,9 +136,16 @@ export class Logins {
   }
 }
 
-/** TLS ends here, or at a proxy. */
-function isOverTls(c: Context): boolean {
-  return new URL(c.req.url).protocol === "https:" || c.req.header("X-Forwarded-Proto") === "https";
+/** TLS ends here, or at a proxy. A port-forward has none, and Safari would drop a Secure cookie there. */
+function isOverTls(c: Context, tlsHost: string | undefined): boolean {
+  const { protocol, host } = new URL(c.req.url);
+  const { origin = "", "x-forwarded-proto": forwarded } = c.req.header();
+  return protocol === "https:" || forwarded === "https" || origin.startsWith("https:") || host === tlsHost;
+}
+
+/** Whether the browser has sent the cookie of a session, even of one that has ended. */
+export function hasSessionCookie(c: Context): boolean {
+  return readCookies(c).length > 0;
 }
 
 /**

@@ -111,6 +111,7 @@ export function actionsFor(currentTenant: () => Tenant | undefined, actions: Act
   const ofTenant = (tenant: Tenant): Partial<ActionPort> => ({
     grants: actions.grants.bind(actions),
     read: actions.read.bind(actions),
+    inEffect: actions.inEffect.bind(actions),
     apply: actions.apply.bind(actions),
     objects: () =>
       actions.objects().filter(({ kind, name }) => kind === "IPAddressPool" && tenant.pools.has(name)),

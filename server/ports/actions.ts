@@ -82,6 +82,8 @@ export interface Preview {
   /** Warnings of the API server and of the webhooks; as text only if we have no reason for them. */
   warnings: (FieldNote | string)[];
   effects: Effects;
+  /** The API server would store the change, but the object would be rejected, or the Service would not get what it asks for. */
+  isIneffective?: boolean;
   /** Tells whether a later preview has other effects: see `isSameOutcome`. */
   outcome: string;
   owner?: Owner;
@@ -146,6 +148,8 @@ export interface ActionPort {
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>>;
   /** Returns the diff, the warnings and the predicted effects of a change. It sends a dry run, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
+  /** Returns the object's name if it is already stored as the change would leave it, or already deleted. */
+  inEffect(token: string, change: Change): Promise<ObjectName | undefined>;
   /** Stores a change. `sending` is called right before each write, so it is not called if a conflict is found before that. */
   apply(token: string, change: Change, sending?: (target: ObjectName) => void): Promise<Outcome<ObjectName>>;
   /** Returns the predicted effects of entering or leaving safe mode. It sends a dry run, which stores nothing. */

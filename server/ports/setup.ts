@@ -13,6 +13,17 @@ export interface Suggestion {
   range?: string;
   /** The node that asked the network; absent: the range is not checked. */
   checkedBy?: string;
+  /** The values of an existing BGPPeer. */
+  peer?: Pick<SetupRequest, "peerAddress" | "peerASN" | "myASN">;
+}
+
+/** Which of the typed addresses other hosts use. */
+export interface RangeCheck {
+  /** The node that asked the network; absent: nothing is checked. */
+  checkedBy?: string;
+  used: string[];
+  /** Set if there are more addresses than this number, which were checked. */
+  onlyFirst?: number;
 }
 
 /** What exists after a refusal. */
@@ -44,6 +55,8 @@ export interface AddressTest {
 export interface SetupPort {
   mayCreate(token: string): Promise<boolean>;
   suggest(options: { mayAsk: boolean }): Promise<Suggestion>;
+  /** Takes a few seconds. */
+  check(addresses: string): Promise<RangeCheck>;
   plan(request: SetupRequest): SetupPlan;
   /** Writes nothing unless the API server accepts every object in a dry run. */
   create(token: string, username: string, objects: readonly SetupObject[]): Promise<SetupFailure | undefined>;

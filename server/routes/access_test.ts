@@ -105,7 +105,11 @@ describe("logging in", () => {
     const proxied = await openConsole().get(`/login?token=${goodToken}`, { "X-Forwarded-Proto": "https" });
     expect(proxied.headers.get("Set-Cookie")).toContain("; Secure");
     const known = openConsole(undefined, { baseUrl: "https://metallb.example" });
-    expect((await known.get(`/login?token=${goodToken}`)).headers.get("Set-Cookie")).toContain("; Secure");
+    const cookieAt = async (origin: string) =>
+      (await known.get(`/login?token=${goodToken}`, {}, origin)).headers.get("Set-Cookie");
+    expect(await cookieAt("http://metallb.example")).toContain("; Secure");
+    // A port-forward is the way in while the ingress is down.
+    expect(await cookieAt("http://localhost:7472")).not.toContain("; Secure");
   });
 
   test("a wrong token is refused with a reason in the reader's language", async () => {

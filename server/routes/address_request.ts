@@ -1,17 +1,10 @@
 /** The short forms that move a Service, pin its address, or reserve one. */
 import * as v from "valibot";
 import { formatReservations, poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
-import { parseAddress } from "#core/net/mod.ts";
+import { formatAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { isDnsLabel } from "#core/schema/mod.ts";
-import {
-  annotate,
-  type Change,
-  type FieldNote,
-  type ObjectName,
-  type Outcome,
-  type StoredObject,
-} from "../ports.ts";
+import type { Change, FieldNote, ObjectName, Outcome, StoredObject } from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
 const typed = v.pipe(v.string(), v.trim(), v.maxLength(253));
@@ -38,16 +31,18 @@ export function targetOfRequest(request: AddressRequest): ObjectName {
     : { kind: "Service", namespace: request.namespace, name: request.service };
 }
 
-/** Also removes the older spellings of the annotations. */
-export function serviceChange(request: ServiceRequest): Change {
+/** Replaces whatever has chosen the addresses that the Service holds, also in the older spellings of the annotations. */
+export function serviceChange(request: ServiceRequest, held: readonly string[]): Change {
   const { addressPool, loadBalancerIps } = serviceAnnotations;
   const value = request.value || null;
+  const isMoving = value?.split(",").some((address) => !held.includes(address.trim()));
   const annotations =
     request.action === "pin"
-      ? loadBalancerIps.patch(value)
-      : // A requested address belongs to the old pool.
-        { ...addressPool.patch(value), ...loadBalancerIps.patch(null) };
-  return annotate(targetOfRequest(request), annotations);
+      ? // The new address may be in another pool than the one that the Service names.
+        { ...loadBalancerIps.patch(value), ...(isMoving && addressPool.patch(null)) }
+      : { ...addressPool.patch(value), ...loadBalancerIps.patch(null) };
+  const patch = { metadata: { annotations }, spec: { loadBalancerIP: null } };
+  return { what: "patch", target: targetOfRequest(request), patch };
 }
 
 /** Adds a reservation to those in the stored pool. Faults have the names of the form's fields as their paths. */
@@ -66,6 +61,13 @@ export function reserveChange(request: ReservationRequest, pool: StoredObject): 
   const unread = reservations.faults(pool).map((why) => ({ path: reservations.path, why }));
   if (unread.length > 0) return { ok: false, refusal: { code: "invalid", message: "", faults: unread } };
   const stored = reservations.read(pool) ?? [];
+  const rival = stored.find(
+    (one) => one.service !== service && one.addresses.some((each) => sameAddress(each, address)),
+  );
+  if (rival) {
+    const why = reason("text.reserved", { address: formatAddress(address), service: rival.service });
+    return { ok: false, refusal: { code: "invalid", message: "", faults: [{ path: "address", why }] } };
+  }
   const own = stored.find((one) => one.service === service)?.addresses ?? [];
   const text = formatReservations([
     ...stored.filter((one) => one.service !== service),
@@ -73,4 +75,22 @@ export function reserveChange(request: ReservationRequest, pool: StoredObject): 
   ]);
   const patch = { metadata: { annotations: reservations.patch(text) } };
   return { ok: true, value: { what: "patch", target: pool.target, patch, opened: pool.opened } };
+}
+
+const ending = v.object({ pool: name, endReservationOf: typed });
+
+/** Reads the button that ends a reservation in a pool. */
+export function parseReservationEnd(form: Record<string, unknown>): v.InferOutput<typeof ending> | undefined {
+  return v.is(ending, form) ? form : undefined;
+}
+
+/** Removes the Service's entries from both of the pool's annotations. */
+export function unreserveChange(service: string, pool: StoredObject): Change {
+  const patches = [poolAnnotations.reservations, poolAnnotations.recorded].map((annotation) => {
+    const stored = annotation.read(pool) ?? [];
+    const kept = stored.filter((one) => one.service !== service);
+    return kept.length === stored.length ? {} : annotation.patch(formatReservations(kept) || null);
+  });
+  const patch = { metadata: { annotations: Object.assign({}, ...patches) } };
+  return { what: "patch", target: pool.target, patch, opened: pool.opened };
 }

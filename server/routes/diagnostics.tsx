@@ -9,6 +9,7 @@ import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
 import { t } from "../views/reader.ts";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
+import { keepPage } from "./overload.ts";
 import { showMessage, showRegion } from "./show.tsx";
 
 const text = v.pipe(v.string(), v.trim(), v.maxLength(253));
@@ -36,6 +37,7 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     if (!read.success) return await refuse(c, 422, t("refused.form"));
     const waitMs = probes.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
+    c.header("HX-Replace-Url", "/diagnostics");
     return await showPage(c, read.output, await diagnostics.probe(tokenOf(c), read.output));
   });
 
@@ -83,6 +85,7 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
   }
 
   async function refuse(c: PageContext, status: 422 | 429, sentence: string): Promise<Response> {
+    keepPage(c, sentence);
     return await showMessage(c, status, t("nav.diagnostics"), sentence, "diagnostics");
   }
   return app;

@@ -6,7 +6,7 @@ import { chooseLanguage, isLanguage, words } from "../i18n/mod.ts";
 import type { ConsolePort, Identity } from "../ports.ts";
 import { isTheme } from "../views/header.tsx";
 import { innerPath } from "../views/paths.ts";
-import type { ConsoleEnv, Features } from "./context.ts";
+import { type ConsoleEnv, type Features, tokenOf } from "./context.ts";
 import { isFragment, showMessage } from "./show.tsx";
 
 export const cookies = { language: "metallb_language", theme: "metallb_theme" };
@@ -42,10 +42,27 @@ export const requireSession: MiddlewareHandler<ConsoleEnv> = async (c, next) => 
   // Only whole pages have a URL to return to after the login.
   const isPart = isFragment(c) || pathname === "/events" || pathname === "/strip" || pathname === "/cached";
   const login = isPart ? "/login" : `/login?next=${encodeURIComponent(pathname + search)}`;
-  if (!isPart) return c.redirect(pathname === "/" ? "/login" : login, 303);
+  // htmx would follow a redirect, and replace a form with the login page.
+  if (!isPart && c.req.header("HX-Request") === undefined)
+    return c.redirect(pathname === "/" ? "/login" : login, 303);
   c.header("HX-Redirect", login);
   return c.text(c.var.words.t("login.title"), 401);
 };
+
+/**
+ * A session's token is checked only every few minutes. A form that needs the token checks it at once, so that an expired one is not
+ * taken for a missing permission.
+ */
+export function requireValidToken(logins: Logins): MiddlewareHandler<ConsoleEnv> {
+  return async (c, next) => {
+    const asked = await c.var.features.actions.grants(tokenOf(c), "configuration");
+    if (!asked.ok && asked.refusal.code === "unauthenticated") {
+      void logins.end(c.var.session);
+      c.set("session", undefined);
+    }
+    return await requireSession(c, next);
+  };
+}
 
 /** Most pages show the whole cluster: users without that right get a message with what they can see. */
 export const requireClusterWide: MiddlewareHandler<ConsoleEnv> = async (c, next) => {

@@ -2,12 +2,13 @@
 
 import { Hono } from "hono";
 import { clientOf, nameBrowser } from "../access/client.ts";
-import { forgetSession, type Logins } from "../access/logins.ts";
+import { forgetSession, hasSessionCookie, type Logins } from "../access/logins.ts";
 import type { TokenCheck, TokenResult } from "../access/token_check.ts";
 import { type Installation, LoginPage, ProxyLogoutPage } from "../views/login.tsx";
 import { innerPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import type { ConsoleEnv, PageContext } from "./context.ts";
+import { keepPage } from "./overload.ts";
 import { show } from "./show.tsx";
 
 /** Login by form or by the sandbox's link, and logout. */
@@ -27,11 +28,20 @@ export function loginRoutes(
     if (c.req.query("logout") === "pending")
       return await showLogin(c, next, { status: 200, error: t("logout.pending") });
     const proxied = await logins.checkProxied(c);
-    if (proxied?.ok !== false) return await showLogin(c, next);
+    if (proxied?.ok !== false)
+      return await showLogin(
+        c,
+        next,
+        hasSessionCookie(c) ? { status: 200, error: t("login.expired") } : undefined,
+      );
     const failed = failure(c, proxied);
     const error = proxied.why === "refused" ? t("login.proxyRefused") : failed.error;
     // Not 401, which makes some proxies start their own login again.
-    return await showLogin(c, next, { status: failed.status === 401 ? 403 : failed.status, error });
+    return await showLogin(c, next, {
+      status: failed.status === 401 ? 403 : failed.status,
+      error,
+      logoutUrl,
+    });
   });
   app.post("/login", async (c) => {
     const form = await c.req.parseBody();
@@ -72,7 +82,9 @@ export function loginRoutes(
   }
 
   function showLogin(c: PageContext, next: string, failed?: Failure) {
-    return show(c, <LoginPage installation={installation} next={next} error={failed?.error} />, {
+    // The banner about an expired login sends this form too.
+    if (failed && c.req.method === "POST") keepPage(c, failed.error);
+    return show(c, <LoginPage installation={installation} next={next} {...failed} />, {
       title: t("login.title"),
       status: failed?.status ?? 200,
     });
@@ -84,6 +96,7 @@ export function loginRoutes(
 interface Failure {
   status: 200 | 401 | 403 | 422 | 429 | 503;
   error: string;
+  logoutUrl?: string;
 }
 
 function failure(c: PageContext, result: Exclude<TokenResult, { ok: true }>): Failure {

@@ -22,6 +22,6 @@ export function refuseAsTooLarge(c: PageContext, sentence: string): Promise<Resp
 }
 
 /** `public/live.js` then leaves the form as it is, and shows the sentence above it. */
-function keepPage(c: PageContext, sentence: string): void {
+export function keepPage(c: PageContext, sentence: string): void {
   c.header("X-Notice", encodeURIComponent(sentence));
 }

@@ -26,7 +26,8 @@ describe("one URL, two forms", () => {
       expect(whole.html).toStartWith("<!doctype html><html");
       expect(part.html).toStartWith(`<div id="${id}" data-region=""`);
       expect(part.html).toContain(`hx-get="${path}"`);
-      expect(whole.html).toContain(part.html);
+      // The footer's links come beside the region.
+      expect(whole.html).toContain(part.html.replace(/<div id="data-links".*/, ""));
       for (const { headers } of [whole, part]) {
         expect(headers.get("Vary")).toContain("HX-Request-Type");
         expect(headers.get("Cache-Control")).toBe("no-store");
@@ -81,7 +82,7 @@ describe("pages that cannot be shown have an explanation", () => {
     [
       "/services?state=lost",
       "state",
-      "all, assigned, pending, answers, unchecked, down, unannounced, partial, starting, paused",
+      "all, assigned, pending, answers, unchecked, losing, down, unannounced, partial, starting, paused",
     ],
     ["/services?order=up", "order", "ascending, descending"],
     [`/services?search=${"x".repeat(201)}`, "search", "≤ 200"],

@@ -19,6 +19,8 @@ const request = v.object({
   ),
   /** The outcome of the preview that the user has confirmed. Without it, the request asks for the preview. */
   outcome: v.optional(v.string()),
+  /** Asks for the preview once more, although the form has an outcome. */
+  again: v.optional(v.string()),
 });
 
 /** The page about safe mode. Its button leads to a preview and then to the write, both with the token of the logged-in user. */
@@ -36,7 +38,10 @@ safeModeRoutes.get(safeModePath, (c) => {
 safeModeRoutes.post(safeModePath, async (c) => {
   const form = v.safeParse(request, await c.req.parseBody());
   if (!form.success) return await notUnderstood(c);
-  const { isOn, outcome } = form.output;
+  const { isOn, again } = form.output;
+  const outcome = again === undefined ? form.output.outcome : undefined;
+  if (outcome !== undefined && c.var.port.isSafeMode() === isOn)
+    return c.redirect(`${safeModePath}?done=already`, 303);
   const { actions } = c.var.features;
   const preview = await actions.previewSafeMode(tokenOf(c), isOn);
   if (!preview.ok) return await showRefusal(c, preview.refusal, isOn);

@@ -9,7 +9,7 @@ import type { Refusal } from "../ports.ts";
 import type { ConsoleSection } from "../views/header.tsx";
 import { sectionPath } from "../views/header.tsx";
 import { region } from "../views/hx.ts";
-import { type Frame, Layout, MessagePage, outcomes } from "../views/layout.tsx";
+import { DataLinks, type Frame, Layout, MessagePage, outcomes, type WriteOutcome } from "../views/layout.tsx";
 import { Empty, type EmptyProps, Heading } from "../views/parts/blocks.tsx";
 import { t } from "../views/reader.ts";
 import type { PageContext } from "./context.ts";
@@ -46,7 +46,18 @@ export async function show(c: PageContext, page: Element, view: View): Promise<R
   c.header("Vary", "HX-Request-Type");
   const { status = 200 } = view;
   c.status(status);
-  if (isFragment(c)) return c.html(render(c, view.fragment ?? page));
+  if (isFragment(c)) {
+    const links = view.apiPath && view.fragment && <DataLinks apiPath={view.apiPath} isBesideRegion />;
+    return c.html(
+      render(
+        c,
+        <>
+          {view.fragment ?? page}
+          {links}
+        </>,
+      ),
+    );
+  }
   const document = (
     <Layout
       {...view}
@@ -54,7 +65,7 @@ export async function show(c: PageContext, page: Element, view: View): Promise<R
       hasInput={view.hasInput || c.req.method === "POST"}
       overview={session === undefined || status === 500 ? undefined : port.overview()}
       isSafeMode={port.isSafeMode()}
-      done={outcomes.find((one) => one === c.req.query("done"))}
+      done={(Object.keys(outcomes) as WriteOutcome[]).find((one) => one === c.req.query("done"))}
     >
       {page}
     </Layout>

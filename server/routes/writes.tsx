@@ -13,14 +13,17 @@ import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
 import { PreviewPage, type PreviewProps } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { ConsoleSection } from "../views/header.tsx";
+import type { WriteOutcome } from "../views/layout.tsx";
 import { editPath, objectPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import {
   type AddressRequest,
   parseAddressRequest,
+  parseReservationEnd,
   reserveChange,
   serviceChange,
   targetOfRequest,
+  unreserveChange,
 } from "./address_request.ts";
 import {
   changeOf,
@@ -98,18 +101,23 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const form = await c.req.parseBody();
     const change = parseChange(form.change);
     if (!change) return await notUnderstood(c);
-    if (typeof form.outcome === "string") {
-      // A refusal comes again from the write.
-      const again = await actions.preview(tokenOf(c), change);
-      if (again.ok && !isSameOutcome(form.outcome, again.value.outcome))
-        return await showPreview(c, { preview: again.value, input: inputOf(form), isOutdated: true });
-    }
+    // The answer to the first attempt may have been lost, also by a controller that has restarted since.
+    const isConfirmed = typeof form.outcome === "string";
+    const changed = isConfirmed && (await actions.inEffect(tokenOf(c), change));
+    if (changed) return c.redirect(`${pathAfterWrite(changed, change)}?done=already`, 303);
+    // A refusal comes again from the write.
+    const again = isConfirmed ? await actions.preview(tokenOf(c), change) : undefined;
+    const preview = again?.ok ? again.value : undefined;
+    if (preview && !isSameOutcome(String(form.outcome), preview.outcome))
+      return await showPreview(c, { preview, input: inputOf(form), isOutdated: true });
     const done = await actions.apply(tokenOf(c), change, ({ kind, namespace, name }) =>
       port.recordWriter?.(kind, kind === "Service" ? `${namespace}/${name}` : name, userOf(c)),
     );
     if (!done.ok) return await showAgain(c, form, change, done.refusal);
-    if (form.done === "probe") return c.redirect(`${objectPath(done.value)}?done=probe`, 303);
-    return c.redirect(pathAfterWrite(done.value, change.what), 303);
+    const usual = change.what === "patch" ? "replace" : change.what;
+    const outcome: WriteOutcome =
+      form.done === "probe" ? "probe" : preview?.isIneffective ? "ineffective" : usual;
+    return c.redirect(`${pathAfterWrite(done.value, change)}?done=${outcome}`, 303);
   });
 
   // Reload sends a GET, which cannot repeat a preview: start again at the configuration.
@@ -122,10 +130,21 @@ async function wantedChange(c: PageContext, form: Form): Promise<Outcome<Change>
   const draft = parseDraft(form);
   const change = draft ? changeOf(draft) : parseChange(form.change);
   if (change) return { ok: true, value: change };
+  const tried = form.kind === "Service" && parsePlayground(form);
+  if (tried) return { ok: true, value: { what: "create", kind: "Service", text: tried.text } };
+  const { actions } = c.var.features;
+  const ended = parseReservationEnd(form);
+  if (ended) {
+    const pool = await actions.read(tokenOf(c), { kind: "IPAddressPool", name: ended.pool });
+    return pool.ok ? { ok: true, value: unreserveChange(ended.endReservationOf, pool.value) } : pool;
+  }
   const request = parseAddressRequest(form);
   if (!request) return undefined;
-  if (!("pool" in request)) return { ok: true, value: serviceChange(request) };
-  const pool = await c.var.features.actions.read(tokenOf(c), targetOfRequest(request));
+  if (!("pool" in request)) {
+    const { addresses = [] } = c.var.port.service(request.namespace, request.service) ?? {};
+    return { ok: true, value: serviceChange(request, addresses) };
+  }
+  const pool = await actions.read(tokenOf(c), targetOfRequest(request));
   return pool.ok ? reserveChange(request, pool.value) : pool;
 }
 
@@ -210,7 +229,7 @@ async function showAddressForm(
 
 async function showRefusal(c: PageContext, refusal: ShownRefusal, change?: Change): Promise<Response> {
   return await showRegion(c, <RefusalPage refusal={refusal} change={change} />, {
-    title: t("refused.title"),
+    title: t(refusal.code === "away" ? "refused.awayTitle" : "refused.title"),
     status: refusalStatuses[refusal.code],
   });
 }
@@ -221,13 +240,12 @@ function sectionOf({ kind }: ObjectName): ConsoleSection {
 }
 
 /** Where to go after the write: the object's page, or the list if the object is gone. */
-function pathAfterWrite(target: ObjectName, what: Change["what"]): string {
+function pathAfterWrite(target: ObjectName, { what }: Change): string {
   const lists: Partial<Record<ObjectName["kind"], string>> = {
     Service: "/services",
     IPAddressPool: "/pools",
   };
-  const path = what === "delete" ? (lists[target.kind] ?? "/configuration") : objectPath(target);
-  return `${path}?done=${what === "patch" ? "replace" : what}`;
+  return what === "delete" ? (lists[target.kind] ?? "/configuration") : objectPath(target);
 }
 
 /** The playground. `refused`: why the Service was not created. */

@@ -45,6 +45,7 @@ interface FoundProps {
 export function FoundList({ found, text }: FoundProps) {
   return (
     <div id="found" class="found" data-count={String(found.length)}>
+      <NothingFound found={found} text={text} />
       {text === "" ? null : (
         <ul>
           {found.map(({ kind, name, more, href }) => (
@@ -66,6 +67,7 @@ export function SearchPage({ found, text }: FoundProps) {
   return (
     <div class="search-page">
       <Heading title={t("find.title", { text })} />
+      <NothingFound found={found} text={text} />
       <ul class="calm lines">
         {found.map(({ kind, name, more, href }) => (
           <li>
@@ -79,4 +81,10 @@ export function SearchPage({ found, text }: FoundProps) {
       </ul>
     </div>
   );
+}
+
+/** The link to the history is always there. */
+function NothingFound({ found, text }: FoundProps) {
+  if (text === "" || found.some(({ kind }) => kind !== "history")) return null;
+  return <p class="muted">{t("find.none")}</p>;
 }

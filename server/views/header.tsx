@@ -79,7 +79,7 @@ function Logo() {
   );
 }
 
-/** Both switches reload the page, because `<html>` itself changes. */
+/** `public/forms.js` sends both switches, and changes the page in place. */
 function LanguageSwitch() {
   return (
     <form method="post" action="/preferences" hx-boost="false">

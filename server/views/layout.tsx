@@ -5,6 +5,7 @@ import type { Overview } from "#core/report/mod.ts";
 import { asset } from "../assets.ts";
 import { foreignText } from "../i18n/foreign_text.ts";
 import type { ConsoleEnv } from "../routes/context.ts";
+import { ContactBanners } from "./contact.tsx";
 import type { ConsoleSection } from "./header.tsx";
 import { Header } from "./header.tsx";
 import { Heading } from "./parts/blocks.tsx";
@@ -12,7 +13,16 @@ import { Mark, plainLink } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 import { Banners } from "./strip.tsx";
 
-export const outcomes = ["create", "replace", "delete", "probe"] as const;
+/** How a write can end, each with its tone. */
+export const outcomes = {
+  create: "good",
+  replace: "good",
+  delete: "good",
+  probe: "info",
+  already: "info",
+  ineffective: "warning",
+} as const;
+export type WriteOutcome = keyof typeof outcomes;
 
 export interface Frame {
   title: string;
@@ -27,13 +37,15 @@ export interface LayoutProps extends Frame, Pick<ConsoleEnv["Variables"], "theme
   overview?: Overview;
   isSafeMode: boolean;
   /** The write that redirected here. */
-  done?: (typeof outcomes)[number];
+  done?: WriteOutcome;
   children?: Child;
 }
 
 /** A refresh keeps what htmx marks, and the details that the user has opened. */
 const htmxConfig = JSON.stringify({
-  morphIgnore: ["data-htmx-powered", "open"],
+  morphIgnore: ["data-htmx-powered", "data-typed", "open"],
+  // A refresh must not change a form in which the user has typed, or that is being sent.
+  morphSkip: "[hx-morph-skip], [data-region] form:is([data-typed], [aria-busy])",
   // Pages take milliseconds, so a controller that has not answered by then will not.
   defaultTimeout: 10_000,
 });
@@ -58,18 +70,26 @@ export function Layout(props: LayoutProps) {
           </noscript>
         )}
       </head>
-      <body hx-boost:inherited="swap:outerMorph" data-now={String(now())}>
+      <body lang={words.language} hx-boost:inherited="swap:outerMorph" data-now={String(now())}>
         {session === undefined ? null : <div id="live" data-worker={asset("worker.js")} hidden />}
         <a class="skip" href="#main">
           {t("skip")}
         </a>
         <Header {...props} />
         {overview && <Banners contact={overview} isSafeMode={props.isSafeMode} />}
-        <p id="notice" role="alert" hidden data-away={t("notice.away")} data-slow={t("notice.slow")} />
+        {session && <ContactBanners isProxied={session.isProxied === true} />}
+        <p
+          id="notice"
+          role="alert"
+          hidden
+          data-away={t("notice.away")}
+          data-unanswered={t("notice.unanswered")}
+          data-slow={t("notice.slow")}
+        />
         <main id="main">
           {props.done === undefined ? null : (
             <p class="done" role="status">
-              <Mark tone={props.done === "probe" ? "info" : "good"} word={t(`done.${props.done}`)} />
+              <Mark tone={outcomes[props.done]} word={t(`done.${props.done}`)} />
             </p>
           )}
           {props.children}
@@ -78,8 +98,7 @@ export function Layout(props: LayoutProps) {
           <span>{`metallb-ts ${features.version}`}</span>
           {props.apiPath === undefined || session === undefined ? null : (
             <>
-              {plainLink(props.apiPath, t("footer.json", { path: props.apiPath }))}
-              <Downloads apiPath={props.apiPath} />
+              <DataLinks apiPath={props.apiPath} />
               {plainLink("/api/v1/openapi.json", t("footer.api"))}
             </>
           )}
@@ -92,15 +111,22 @@ export function Layout(props: LayoutProps) {
 
 const lists = /^(\/api\/v1\/(?:services|pools|layer2|bgp|routes|speakers|history|incidents))(\?.*)?$/;
 
-/** Every list can be downloaded as a file with all its results, not one page. */
-function Downloads({ apiPath }: { apiPath: string }) {
+/**
+ * The page's data as JSON. Every list can also be downloaded as a file with all its results, not one page. A region's answer
+ * brings new links, because its filter may have changed.
+ */
+export function DataLinks({ apiPath, isBesideRegion }: { apiPath: string; isBesideRegion?: boolean }) {
   const [, list, query = ""] = lists.exec(apiPath) ?? [];
-  if (list === undefined) return null;
   return (
-    <span>
-      {t("footer.download")} {plainLink(`${list}.csv${query}`, "CSV")}{" "}
-      {plainLink(`${list}.json${query}`, "JSON")}
-    </span>
+    <div id="data-links" hx-swap-oob={isBesideRegion ? "outerMorph" : undefined}>
+      {plainLink(apiPath, t("footer.json", { path: apiPath }))}
+      {list === undefined ? null : (
+        <span>
+          {t("footer.download")} {plainLink(`${list}.csv${query}`, "CSV")}{" "}
+          {plainLink(`${list}.json${query}`, "JSON")}
+        </span>
+      )}
+    </div>
   );
 }
 

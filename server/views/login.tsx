@@ -11,6 +11,8 @@ interface LoginProps {
   next: string;
   /** Why the last attempt failed. */
   error?: string;
+  /** Set if the token of a proxy was refused. A new login at the proxy brings a new one. */
+  logoutUrl?: string;
 }
 
 /** Names that depend on how the product was installed. */
@@ -29,7 +31,7 @@ kubectl create clusterrolebinding ${name}-console \\
 kubectl -n ${namespace} create token ${name}-console`;
 }
 
-export function LoginPage({ installation, next, error }: LoginProps) {
+export function LoginPage({ installation, next, error, logoutUrl }: LoginProps) {
   return (
     <div class="login">
       <Heading title={t("login.title")} />
@@ -55,6 +57,7 @@ export function LoginPage({ installation, next, error }: LoginProps) {
           {t("login.title")}
         </button>
       </form>
+      {logoutUrl === undefined ? null : <p>{plainLink(logoutUrl, t("logout.atProxy"))}</p>}
       <div id="token-hint" class="hint">
         <p>{t("login.hint")}</p>
         <Code text={commands(installation)} />

@@ -135,7 +135,7 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
       >
         {link("answers", "answering", services.answering)}
         {losing > 0 && (
-          <a href={servicesPath({ state: "unchecked" })}>{t("figures.losing", { count: losing })}</a>
+          <a href={servicesPath({ state: "losing" })}>{t("figures.losing", { count: losing })}</a>
         )}
         {link("unchecked", "unchecked", services.reachable - services.answering - losing)}
         {servicePhases.map((phase) => link(phase, phase, services[phase]))}

@@ -47,7 +47,7 @@ export function PoolRegion(props: PoolProps) {
   return (
     <div {...region(regionId, url, ["pools"], everyMs)} class="stack">
       <PoolFacts pool={pool} />
-      {pool.policies === undefined ? null : <Policies policies={pool.policies} />}
+      {pool.policies === undefined ? null : <Policies pool={pool.name} policies={pool.policies} />}
       {pool.dhcpInterface === undefined ? <OwnRanges {...props} /> : null}
       <HeldBack {...props} />
       <Holders {...props} />
@@ -91,7 +91,7 @@ function PoolFacts({ pool }: { pool: PoolDetail }) {
         <AllowedServices pool={pool} all />
       </Fact>
       <Fact name={t("nav.services")} kind="number">
-        <a href={servicesPath({ search: pool.name })}>{words.number(pool.serviceCount)}</a>
+        <a href={servicesPath({ search: `pool:${pool.name}` })}>{words.number(pool.serviceCount)}</a>
       </Fact>
     </dl>
   );

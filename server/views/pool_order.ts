@@ -1,6 +1,7 @@
 import { compareNames } from "#core/cluster/mod.ts";
-import type { PoolSummary } from "#core/report/mod.ts";
+import { type PoolSummary, searchedText } from "#core/report/mod.ts";
 import { percentTaken } from "#core/report/shapes/mod.ts";
+import { isPoolFound } from "../pool_search.ts";
 import type { PoolQuery } from "./paths.ts";
 
 /** The share that new Services cannot get, of the fuller family. */
@@ -16,10 +17,8 @@ const orders: Record<PoolQuery["sort"], (a: PoolSummary, b: PoolSummary) => numb
 
 /** The pools that match the search, in the requested order; equal ones are ordered by name. */
 export function sortPools(pools: readonly PoolSummary[], query: PoolQuery): PoolSummary[] {
-  const wanted = query.search.toLowerCase();
-  const found = pools.filter(({ name, ranges }) =>
-    `${name} ${ranges.join(" ")}`.toLowerCase().includes(wanted),
-  );
+  const text = searchedText(query.search);
+  const found = pools.filter((pool) => isPoolFound(pool, text));
   const direction = query.descending ? -1 : 1;
   return found.sort((a, b) => direction * (orders[query.sort](a, b) || compareNames(a.name, b.name)));
 }

@@ -3,6 +3,7 @@
 import type { Child } from "hono/jsx";
 import { serviceKey } from "#core/ipam/mod.ts";
 import type { PoolPolicies } from "#core/report/mod.ts";
+import { EndReservation } from "./actions/address_form.tsx";
 import { Fact, Lines, Section } from "./parts/blocks.tsx";
 import { ServiceLink } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
@@ -11,7 +12,7 @@ import { now, t, words } from "./reader.ts";
 const shownMax = 8;
 
 /** The settings from the pool's annotations, each with its annotation. */
-export function Policies({ policies }: { policies: PoolPolicies }) {
+export function Policies({ pool, policies }: { pool: string; policies: PoolPolicies }) {
   const {
     quota,
     reuseAfterMs,
@@ -24,6 +25,11 @@ export function Policies({ policies }: { policies: PoolPolicies }) {
   } = policies;
   const byPool = reservations.filter((one) => one.by === "pool");
   const byService = reservations.filter((one) => one.by === "service");
+  const endable = (one: (typeof reservations)[number]): Child => [
+    reservationLine(one),
+    " ",
+    <EndReservation {...one} pool={pool} />,
+  ];
   const ranges = (policies.excluded ?? []).map((range) => <span class="address">{range}</span>);
   const list = (term: string, annotation: string, items: Child[]) =>
     policy(term, annotation, items.length > 0 && <Listed items={items} />);
@@ -33,8 +39,8 @@ export function Policies({ policies }: { policies: PoolPolicies }) {
         {prefix &&
           policy(t("policies.prefix", { interface: prefix.interface }), "prefix-from", prefixLines(prefix))}
         {dhcp && policy(t("policies.dhcp", { interface: dhcp.interface }), "dhcp", leaseLines(dhcp))}
-        {list(t("policies.reservations"), "reservations", byPool.map(reservationLine))}
-        {list(t("policies.byService"), "reserved-by-services", byService.map(reservationLine))}
+        {list(t("policies.reservations"), "reservations", byPool.map(endable))}
+        {list(t("policies.byService"), "reserved-by-services", byService.map(endable))}
         {list(t("policies.excluded"), "exclude-addresses", ranges)}
         {quota && list(t("policies.quota"), "quota-per-namespace", quotaLines(quota))}
         {reuseAfterMs !== undefined &&

@@ -2,6 +2,7 @@
 
 import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
+import { NewObject } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
 import { Code, Lines } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
@@ -51,7 +52,7 @@ function PoolTable({ pools, query }: PoolsProps) {
         column.text(t("pools.advertised"), 12, (pool) => <Advertisements pool={pool} />),
         column.text(t("pools.giving"), 12, (pool) => <AllowedServices pool={pool} />),
         column.number({ label: t("nav.services"), sort: "services" }, 7, ({ name, serviceCount }) => (
-          <a href={servicesPath({ search: name })}>{words.number(serviceCount)}</a>
+          <a href={servicesPath({ search: `pool:${name}` })}>{words.number(serviceCount)}</a>
         )),
       ]}
     />
@@ -154,3 +155,16 @@ kind: L2Advertisement
 metadata: { name: example }
 spec: { ipAddressPools: [first-pool] }
 EOF`;
+
+export function PoolsButtons() {
+  return (
+    <>
+      {may("create", { kind: "IPAddressPool" }) ? (
+        <a class="button" href="/setup">
+          {t("setup.start")}
+        </a>
+      ) : null}
+      <NewObject kind="IPAddressPool" />
+    </>
+  );
+}

@@ -2,7 +2,7 @@
 import { getContext } from "hono/context-storage";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Subject, WriteVerb } from "../ports.ts";
+import type { ObjectName, Subject, WriteVerb } from "../ports.ts";
 import type { ConsoleEnv } from "../routes/context.ts";
 
 /** The texts in the language of the current request. */
@@ -27,4 +27,12 @@ export function ownNamespace(): string {
  */
 export function may(verb: WriteVerb, subject: Subject): boolean {
   return getContext<ConsoleEnv>().var.rights?.may(verb, subject) ?? false;
+}
+
+/** Whether the controller knows the object. The console has no list of the Nodes without a speaker, so a Node always counts. */
+export function exists({ kind, namespace = "", name }: ObjectName): boolean {
+  const { port, features } = getContext<ConsoleEnv>().var;
+  if (kind === "Service") return port.service(namespace, name) !== undefined;
+  if (kind === "Node") return true;
+  return features.actions.objects().some((each) => each.kind === kind && each.name === name);
 }

@@ -71,6 +71,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
 }
 
 function ServiceFacts({ service }: { service: ServiceDetail }) {
+  const isAtLayer2 = service.announcers.some(({ protocol }) => protocol === "layer2");
   return (
     <dl class="facts">
       <Fact name={t("column.state")}>
@@ -81,7 +82,7 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
           ? "–"
           : service.addresses.map((address) => (
               <div>
-                <a href={listPath("/layer2", { search: address })}>{address}</a>
+                {isAtLayer2 ? <a href={listPath("/layer2", { search: address })}>{address}</a> : address}
               </div>
             ))}
       </Fact>

@@ -4,7 +4,7 @@ import { serviceAnnotations } from "#core/config/mod.ts";
 import type { EgressNode, ServiceDetail, ServiceTry } from "#core/report/mod.ts";
 import { egressText } from "../explanation.ts";
 import { annotate } from "../ports.ts";
-import { HiddenFields } from "./actions/change_button.tsx";
+import { HiddenFields, RequestId } from "./actions/change_button.tsx";
 import { Age, Mark, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { may, now, t, words } from "./reader.ts";
@@ -24,6 +24,7 @@ export function ServiceCheck({ service: { namespace, name, tries = [] } }: { ser
         {may("patch", target) && tries.some(({ why }) => why.code !== "proof.safe-mode") ? (
           <form class="inline" method="post" action="/apply">
             <HiddenFields fields={{ change: JSON.stringify(change), done: "probe" }} />
+            <RequestId />
             <button type="submit">{t("check.now")}</button>
           </form>
         ) : null}

@@ -3,7 +3,9 @@
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import { type SessionCondition, sessionCondition } from "#core/report/shapes/mod.ts";
+import { sessionCause } from "../session_cause.ts";
 import { Bfd } from "./bfd.tsx";
+import { Folded } from "./parts/folded.tsx";
 import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, type ListColumn, ListTable } from "./parts/table.tsx";
 import { peerPath } from "./paths.ts";
@@ -82,15 +84,18 @@ export function sessionColumns(): Record<CommonColumn, ListColumn<BgpSessionRow>
   };
 }
 
-/** The last error in its original text, and how long ago it was. */
+/** The last error, and how long ago it was. Its original text is English. */
 function ErrorAgo({ session: { lastError } }: { session: BgpSessionRow }) {
   if (lastError === undefined) return <span class="muted">–</span>;
+  const original = <Quoted text={lastError.text} />;
+  const isTranslated = words.language !== "en";
   return (
     <>
-      <Quoted text={lastError.text} />{" "}
+      {isTranslated ? sessionCause(lastError, words) : original}{" "}
       <span class="muted number">
         {t("bgp.errorAgo", { duration: words.duration(now() - lastError.at) })}
       </span>
+      {isTranslated ? <Folded details={[original]} title={t("bgp.ownWords")} /> : null}
     </>
   );
 }
@@ -100,13 +105,14 @@ function endpoint({ address, port, isWaiting }: BgpSessionRow): string {
   return isWaiting ? address : hostPort(address, port);
 }
 
-/** The state names of RFC 4271 are the same in both languages; the shape distinguishes up, connecting and down. */
+/** In English, the states have their names from RFC 4271. The shape distinguishes up, connecting and down. */
 export function sessionMark(session: BgpSessionRow): { tone: Tone; word: string } {
   const { state } = session;
+  const word = t(`bgp.state.${state}`);
   const isConnecting = state === "OpenSent" || state === "OpenConfirm";
   const marks: Record<SessionCondition, { tone: Tone; word: string }> = {
-    up: { tone: "good", word: state },
-    down: { tone: isConnecting ? "warning" : "critical", word: state },
+    up: { tone: "good", word },
+    down: { tone: isConnecting ? "warning" : "critical", word },
     unknown: { tone: "idle", word: t("state.unknown") },
   };
   return marks[sessionCondition(session)];

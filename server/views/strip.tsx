@@ -25,15 +25,7 @@ export function Strip({ overview }: { overview: Overview }) {
         {t("strip.services", { down: downCount(services), total: services.total })}
       </a>
       {leadership === undefined ? null : <LeadershipMark leadership={leadership} />}
-      <span
-        id="stream"
-        hx-morph-skip
-        class="mark"
-        data-tone="idle"
-        data-on={t("stream.live")}
-        data-off={t("stream.waiting")}
-        data-stale={t("stream.stale", { time: "{time}" })}
-      >
+      <span id="stream" hx-morph-skip class="mark" data-tone="idle">
         <i aria-hidden="true" />
         <span>{t("stream.static")}</span>
       </span>

@@ -122,7 +122,7 @@ describe.skipIf(noBrowser !== undefined)(`axe finds no fault${reason}`, () => {
       for (const path of actingPaths) {
         await page.goto(origin + path);
         if (path.endsWith("#preview")) {
-          await page.locator('form[action="/preview"] button').first().click();
+          await page.locator('form[action="/preview"] button, #create-service').first().click();
           await page.locator('form[action="/apply"]').waitFor();
         }
         faults.push(...(await judge(page, `${look} ${path}`)));

@@ -1,10 +1,12 @@
 /** Every write of the console, by users with different rights, on a running controller and a real API server. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { type ResourceType, resources } from "#k8s/mod.ts";
+import { resources } from "#k8s/mod.ts";
 import { type Change, serve, type WritableKind, words } from "#server/mod.ts";
 import { annotate } from "#server/ports.ts";
 import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { eventually } from "../support/eventually.ts";
+import { rbac } from "../support/rbac.ts";
 import { FormClient } from "./form_client.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
@@ -343,7 +345,3 @@ test("a peer's page has Edit", async () => {
   api.close();
   expect(html).toContain('href="/configuration/edit/BGPPeer/router"');
 });
-
-function rbac(plural: string, kind: string): ResourceType {
-  return { group: "rbac.authorization.k8s.io", version: "v1", plural, kind, namespaced: false };
-}

@@ -419,7 +419,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.goto(`${first.origin}/login?token=${goodToken}`);
     await page.locator("#stream[data-tone=good]").waitFor();
     await first.served.stop();
-    await page.locator("#stream", { hasText: /Reconnecting|Not refreshed since/ }).waitFor();
+    await page.getByText(/No contact with the controller since/).waitFor();
     await page.getByRole("link", { name: "Pools", exact: true }).first().click();
     await page.getByRole("alert").getByText("The controller does not answer").waitFor();
     expect(await page.getByRole("heading", { level: 1 }).textContent()).toBe("Overview");
@@ -435,7 +435,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await open("/services?search=dns-1");
     await page.route("**/services?search=dns-1", (route) => route.fulfill({ status: 502, body: "proxy" }));
     large.port.poke("services");
-    await page.locator("#stream", { hasText: /Not refreshed since \d\d:\d\d:\d\d/ }).waitFor();
+    await page.getByText(/No contact with the controller since \d\d:\d\d:\d\d/).waitFor();
     await page.unroute("**/services?search=dns-1");
     await page.locator("#stream", { hasText: "Live" }).waitFor();
   });

@@ -276,6 +276,7 @@ export const readerOptions = {
     tryService: refuse,
     read: refuse,
     preview: refuse,
+    inEffect: async () => undefined,
     apply: refuse,
   },
   diagnostics: { otherComponents: async () => ({ kubeProxy: "unread", hasOldConfig: false }) },

@@ -103,6 +103,6 @@ describe("safe mode in the console", () => {
     await enterByKubectl({ "kustomize.toolkit.fluxcd.io/name": "network" });
     const preview = await users.admin.open("/safe-mode", { isOn: "false" });
     expect(preview.text).toContain("Flux (network) would create the ConfigMap again");
-    expect(preview.html).not.toContain("<button");
+    expect(preview.html).not.toMatch(/<button(?![^>]* hidden)/);
   });
 });

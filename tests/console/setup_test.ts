@@ -1,4 +1,5 @@
 /** What stands in the way of a first address: missing rights, another writer, and speakers that cannot ask. */
+
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { Setup } from "#controller/console/setup.ts";
 import { speakerPort } from "#controller/options.ts";
@@ -6,17 +7,11 @@ import { TestCluster as MadeUpCluster } from "#core/cluster/testing/mod.ts";
 import { resources, systemClock } from "#k8s/mod.ts";
 import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { eventually } from "../support/eventually.ts";
+import { rbac } from "../support/rbac.ts";
 import { origin, seen } from "./client.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
 const form = { protocol: "layer2", pool: "mine", addresses: "198.51.100.0/28" };
-const rbac = (plural: string, kind: string) => ({
-  group: "rbac.authorization.k8s.io",
-  version: "v1",
-  plural,
-  kind,
-  namespaced: false,
-});
 
 /** Logs in. The result posts a form, or without one gets the page, and follows a redirect. */
 async function browser(

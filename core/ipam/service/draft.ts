@@ -1,3 +1,4 @@
+import type { IpAddress } from "#core/net/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, HeldPart, Opening, Sharing, WaitsFor } from "../types.ts";
@@ -21,6 +22,8 @@ export interface ConvergeContext {
   namespaceLabels(namespace: string): Readonly<Record<string, string>> | undefined;
   /** The decision in force; its events are not repeated. */
   readonly previous: Decision | undefined;
+  /** Addresses that the Service has lost with their pool, and that a pool has again. */
+  readonly returned?: readonly IpAddress[];
   /** The sharing that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
   readonly wantedSharing?: ((service: string) => Sharing) | undefined;
 }

@@ -45,7 +45,13 @@
 
 import { assert } from "#core/bytes/mod.ts";
 import { annotationsAsLabels, type Pool, serviceAnnotations, unknownAnnotations } from "#core/config/mod.ts";
-import { type IpAddress, parseAddress, parseAddresses } from "#core/net/mod.ts";
+import {
+  type AddressText,
+  formatAddress,
+  type IpAddress,
+  parseAddress,
+  parseAddresses,
+} from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Allocator } from "../allocator.ts";
@@ -107,14 +113,18 @@ export class ServiceAllocations {
   readonly #outdated = new Set<string>();
   /** Services that got the address which they request, and have yet to get their further ones. */
   readonly #unfinished = new Set<string>();
+  /** The addresses that Services have lost because no pool had them any more. A Service without an address prefers them. */
+  readonly #lost: Map<string, readonly IpAddress[]>;
   #now: SteadyMs = 0;
   #predictAt: SteadyMs = Infinity;
   readonly #namespaceLabels = (namespace: string) => this.#namespaces.get(namespace);
   readonly #wantedSharing = (service: string) => sharingOf(this.#view(service));
   #selectsNamespaces = false;
 
-  constructor(options: ServiceAllocationsOptions = {}) {
+  /** A prediction passes the real allocations as `basis`, for what the Services' objects do not show. */
+  constructor(options: ServiceAllocationsOptions = {}, basis?: ServiceAllocations) {
     this.#options = options;
+    this.#lost = new Map(basis ? basis.#lost : []);
     this.#pools = new PoolsInForce(this.allocator, options.restoreMs ?? 0);
     this.#sharingGrace = new SharingGrace(options.sharingGraceMs ?? 0);
   }
@@ -318,6 +328,26 @@ export class ServiceAllocations {
     return this.#entries.get(service)?.view;
   }
 
+  /** The addresses that the Service has lost with their pool, and does not have although a pool has them again. */
+  returnedAddresses(service: string): AddressText[] {
+    return this.#returned(service).map(formatAddress);
+  }
+
+  #returned(service: string): IpAddress[] {
+    return this.#lost.get(service)?.filter((address) => this.allocator.poolOf(address)) ?? [];
+  }
+
+  #rememberLoss(service: string, before: Decision | undefined, { addresses }: Decision): void {
+    const left = parseAddresses(before?.addresses.filter((address) => !addresses.includes(address)));
+    const lost = left.filter((address) => !this.allocator.poolOf(address));
+    if (lost.length > 0) this.#lost.set(service, lost);
+    else if (
+      left.length > 0 ||
+      this.returnedAddresses(service).some((address) => addresses.includes(address))
+    )
+      this.#lost.delete(service);
+  }
+
   /** The pools that the Service could name to get an address now. */
   poolsFor(service: string): string[] {
     const view = this.view(service);
@@ -477,6 +507,7 @@ export class ServiceAllocations {
     else this.#sharingChanged(key);
     if (!sameDecision(entry.decision, decision)) {
       this.#holdersChanged(key, entry.decision, decision);
+      this.#rememberLoss(key, entry.decision, decision);
       const earlier = changes.get(key)?.events;
       changes.set(key, earlier ? { ...decision, events: [...earlier, ...decision.events] } : decision);
     }
@@ -498,6 +529,7 @@ export class ServiceAllocations {
     this.#holdersChanged(key, this.decision(key));
     this.#sharingChanged(key);
     this.#entries.delete(key);
+    this.#lost.delete(key);
     this.#waiting.remove(key);
     return [...this.#setExternal(key, []), ...this.allocator.release(key)];
   }
@@ -552,6 +584,7 @@ export class ServiceAllocations {
       loadBalancerClass,
       namespaceLabels: this.#namespaceLabels,
       previous: this.#entries.get(key)?.decision,
+      returned: this.#returned(key),
       wantedSharing:
         this.#phase === "allocating" && this.#sharingGrace.allows(key, this.#now)
           ? this.#wantedSharing

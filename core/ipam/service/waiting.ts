@@ -16,7 +16,7 @@ import { includes, type Settled } from "./settle.ts";
 /** The most constrained Services choose first. */
 export const ranks = {
   pinnedAddress: 0,
-  /** The Service asks another load balancer for an address, and takes any address if that one is not free. */
+  /** The Service asks another load balancer for an address or has had one, and takes any address if that one is not free. */
   formerAddress: 1,
   sharingKey: 2,
   namedPool: 3,

@@ -77,6 +77,8 @@ export const predictionsTexts = {
     "over BGP other nodes get the traffic; each open connection that a router sends to another node may break",
   "predict.no-node": 'there is no node "{node}"',
   "predict.stays": "no other node can announce it, so it stays on node {node}",
+  "predict.not-former":
+    "{service} does not get back {address}, which it had before. If that address is free, pin the Service to it afterwards",
   "predict.stays-local":
     "its externalTrafficPolicy is Local, and no other node that may announce it has a ready Pod. It stays on node {node} until its Pods move",
   "predict.older-speakers":

@@ -20,21 +20,21 @@ export const ruleTexts = {
   "rule.selector-value":
     '{value} is not a label value: at most 63 letters, digits, "-", "_" and ".", with a letter or digit at both ends',
   "rule.range-form":
-    "{text} is neither a CIDR nor a range; write it as first-last with first <= last, or as a CIDR such as 192.168.1.0/24",
+    "{text} is neither a CIDR nor a range; write it as first-last with first <= last, or as a CIDR",
   "rule.range-single": "{text} is a single address; write it as {prefix}",
   "rule.range-start":
-    "{text} is not a range: its start {start} is not an IP address; write it as first-last with first <= last, or as a CIDR such as 192.168.1.0/24",
+    "{text} is not a range: its start {start} is not an IP address; write it as first-last with first <= last, or as a CIDR",
   "rule.range-end":
-    "{text} is not a range: its end {end} is not an IP address; write it as first-last with first <= last, or as a CIDR such as 192.168.1.0/24",
+    "{text} is not a range: its end {end} is not an IP address; write it as first-last with first <= last, or as a CIDR",
   "rule.range-families":
     "{text} is not a range: one end is IPv4 and the other IPv6; write one range for each family",
   "rule.range-reversed":
-    "{text} is not a range: the start is above the end; write it as first-last with first <= last, or as a CIDR such as 192.168.1.0/24",
+    "{text} is not a range: the start is above the end; write it as first-last with first <= last, or as a CIDR",
   "rule.range-look-alike": '{text} is not a range: "{character}" ({point}) should be "{plain}"',
   "rule.range-invisible": "{text} is not a range: there is an invisible character ({point}) after {after}",
   "rule.range-invisible-first":
     "{text} is not a range: there is an invisible character ({point}) at the beginning",
-  "rule.pool-empty": "there are no addresses; give at least one range, such as 192.168.1.240-192.168.1.250",
+  "rule.pool-empty": "there are no addresses; give at least one range, as first-last or as a CIDR",
   "rule.pool-too-many-ranges":
     "it has {count} entries; {rangesMax} are supported: write neighbouring ones as one range, or use several pools",
   "rule.pool-overlap":

@@ -33,7 +33,11 @@ export const schemaTexts = {
   "text.syntax": "line {line}: {details}",
   "text.too-large": "the object is too large for the console, so use kubectl: {details}",
   "text.other-kind": '{field} is {found}; here it is "{wanted}"',
-  "text.address": '"{text}" is no IP address; write one such as 192.168.1.241',
+  "text.address":
+    '"{text}" is no IP address; write one IPv4 or IPv6 address, without a port or a prefix length',
+  "text.reserved":
+    "{address} is reserved for {service} already; end that reservation first, or choose another address",
+  "text.as-number": '"{text}" is no AS number; write a whole number from 1 to 4294967295',
   "text.service": '"{text}" names no Service; write namespace/name, such as shop/web',
   "text.foreign-namespace": "your account may try Services of: {namespaces}",
   "metadata.name-taken": '{kind} "{name}" exists already; choose another name',

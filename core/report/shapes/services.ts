@@ -125,6 +125,7 @@ export const serviceStates = [
   "pending",
   "answers",
   "unchecked",
+  "losing",
   "down",
   "unannounced",
   "partial",
@@ -134,7 +135,7 @@ export const serviceStates = [
 export const serviceSorts = ["name", "address", "pool", "age", "state", "availability"] as const;
 
 export interface ServiceQuery {
-  /** Matches namespace/name, address, pool and announcer, ignoring case. */
+  /** Matches namespace/name, address, pool and announcer, ignoring case. `pool:NAME` matches exactly the Services of that pool. */
   search: string;
   sort: (typeof serviceSorts)[number];
   descending: boolean;
@@ -149,7 +150,7 @@ export interface ServiceQuery {
 
 const countsSchema = about(
   "Services in each state that the search finds, regardless of the filter `state`",
-  v.partial(v.object(v.entriesFromList(serviceStates, count)), servicePhases),
+  v.partial(v.object(v.entriesFromList(serviceStates, count)), [...servicePhases, "losing"]),
 );
 export type ServiceCounts = v.InferOutput<typeof countsSchema>;
 

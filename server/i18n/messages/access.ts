@@ -22,6 +22,11 @@ export const en = {
 
   "logout.proxy": "You are logged in through a proxy. Log out there to end your session.",
   "logout.atProxy": "Log out at the proxy",
+  "login.expired": "Your login has expired.",
+  "expired.meaning": "Your input stays on this page. Log in again, and continue here.",
+  "expired.token": "New token",
+  "expired.logIn": "Renew the login",
+  "expired.newTab": "Open the login page in a new tab",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -49,4 +54,9 @@ export const ko: Record<keyof typeof en, string> = {
 
   "logout.proxy": "프록시를 통해 로그인되어 있습니다. 세션을 끝내려면 프록시에서 로그아웃하세요.",
   "logout.atProxy": "프록시에서 로그아웃",
+  "login.expired": "로그인이 만료되었습니다.",
+  "expired.meaning": "입력한 내용은 이 페이지에 남아 있습니다. 다시 로그인한 뒤 여기서 계속하세요.",
+  "expired.token": "새 토큰",
+  "expired.logIn": "로그인 갱신",
+  "expired.newTab": "새 탭에서 로그인 페이지 열기",
 };

@@ -161,12 +161,13 @@ export const en = {
   "done.probe": "The speakers were asked to try it",
 
   "refused.title": "Nothing was changed",
-  "refused.unauthenticated": "The API server no longer accepts your token. Log out and in again.",
+  "refused.unauthenticated": "The API server no longer accepts your token. Log in again.",
   "refused.forbidden": "Your account does not have permission to do this.",
   "refused.missing": "The object is no longer there.",
   "refused.conflict": "Nothing was saved: the object was changed in the meantime.",
   "refused.invalid": "The API server refuses the change.",
-  "refused.away": "The API server does not answer. Try again in a moment.",
+  "refused.away":
+    "The API server does not answer. Try again in a moment. If it has stored the change, the console says so then.",
   "refused.size": "The form is larger than {limit} KiB. Save the text as a file, and use kubectl apply.",
   "refused.sizeWithoutLogin":
     "Without a login a form may have {limit} KiB. Log in, go back, and send it again.",
@@ -189,6 +190,12 @@ export const en = {
   "playground.from": "From nodes",
   "playground.to": "To peers",
   "playground.localPref": "local preference {value}",
+  "done.already": "This change is already in effect",
+  "done.ineffective": "Stored, but it does not work as written",
+  "preview.ineffective": "This change would be stored, but would not work as written.",
+  "preview.anyway": "Store anyway",
+  "actions.endReservation": "End",
+  "refused.awayTitle": "The result is unknown",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -354,13 +361,13 @@ export const ko: Record<keyof typeof en, string> = {
   "done.probe": "스피커에 점검을 요청했습니다",
 
   "refused.title": "변경되지 않았습니다",
-  "refused.unauthenticated":
-    "API 서버가 토큰을 더 이상 받아들이지 않습니다. 로그아웃한 뒤 다시 로그인하세요.",
+  "refused.unauthenticated": "API 서버가 더 이상 토큰을 받아들이지 않습니다. 다시 로그인하세요.",
   "refused.forbidden": "이 계정에는 권한이 없습니다.",
   "refused.missing": "오브젝트가 이미 없습니다.",
   "refused.conflict": "그사이 오브젝트가 변경되어 저장하지 않았습니다.",
   "refused.invalid": "API 서버가 변경을 거부했습니다.",
-  "refused.away": "API 서버가 응답하지 않습니다. 잠시 뒤 다시 시도하세요.",
+  "refused.away":
+    "API 서버가 응답하지 않습니다. 잠시 뒤 다시 시도하세요. 변경이 이미 저장되었다면 그때 알려 드립니다.",
   "refused.size": "양식이 {limit} KiB보다 큽니다. 텍스트를 파일로 저장하고 kubectl apply를 쓰세요.",
   "refused.sizeWithoutLogin":
     "로그인하지 않으면 양식은 {limit} KiB까지입니다. 로그인한 뒤 이전 화면에서 다시 보내세요.",
@@ -383,4 +390,10 @@ export const ko: Record<keyof typeof en, string> = {
   "playground.from": "광고 노드",
   "playground.to": "받는 피어",
   "playground.localPref": "로컬 프리퍼런스 {value}",
+  "done.already": "이미 적용된 변경입니다",
+  "done.ineffective": "저장했지만 작성한 대로 동작하지 않습니다",
+  "preview.ineffective": "이 변경은 저장되지만 작성한 대로 동작하지 않습니다.",
+  "preview.anyway": "그래도 저장",
+  "actions.endReservation": "해제",
+  "refused.awayTitle": "결과를 알 수 없습니다",
 };

@@ -63,7 +63,6 @@ export const en = {
 
   "stream.live": "Live",
   "stream.waiting": "Reconnecting",
-  "stream.stale": "Not refreshed since {time}",
   "stream.static": "Static",
 
   "notice.away": "The controller does not answer. This page stays as it is; try again in a moment.",
@@ -121,6 +120,12 @@ export const en = {
   "find.node": "Node",
   "find.peer": "Peer",
   "find.history": "In the history",
+  "stale.since": "No contact with the controller since {time}",
+  "stale.meaning": "This page shows the state of that time. It updates when the controller answers again.",
+  "notice.unanswered":
+    "No answer came, so the request may or may not have been carried out. Send it again to find out. Nothing is done twice.",
+  "find.more": "More results",
+  "find.none": "No Service, pool, node or peer matches.",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -188,7 +193,6 @@ export const ko: Record<keyof typeof en, string> = {
 
   "stream.live": "실시간",
   "stream.waiting": "다시 연결 중",
-  "stream.stale": "{time} 이후 갱신 안 됨",
   "stream.static": "정지 화면",
 
   "notice.away": "컨트롤러가 응답하지 않습니다. 화면은 그대로 두었으니 잠시 뒤 다시 시도하세요.",
@@ -246,4 +250,10 @@ export const ko: Record<keyof typeof en, string> = {
   "find.node": "노드",
   "find.peer": "피어",
   "find.history": "이력에서 찾기",
+  "stale.since": "{time} 이후 컨트롤러와 연결이 끊겼습니다",
+  "stale.meaning": "이 페이지는 그때의 상태를 보여 줍니다. 컨트롤러가 다시 응답하면 갱신됩니다.",
+  "notice.unanswered":
+    "응답이 없어 요청이 처리되었는지 알 수 없습니다. 다시 보내 확인하세요. 같은 작업이 두 번 실행되지는 않습니다.",
+  "find.more": "결과 더 보기",
+  "find.none": "일치하는 서비스, 풀, 노드, 피어가 없습니다.",
 };

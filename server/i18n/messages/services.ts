@@ -97,6 +97,7 @@ export const en = {
   "throughput.received": "Received",
   "throughput.sent": "Sent",
   "throughput.peak": "peak {rate}",
+  "services.state.losing": "Losing requests",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -198,4 +199,5 @@ export const ko: Record<keyof typeof en, string> = {
   "throughput.received": "수신",
   "throughput.sent": "송신",
   "throughput.peak": "최대 {rate}",
+  "services.state.losing": "일부 요청 실패",
 };

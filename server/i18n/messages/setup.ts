@@ -16,10 +16,9 @@ export const en = {
   "setup.addressesBgp":
     "A range or prefix outside the nodes' subnet that is not used anywhere in your network.",
   "setup.checked": "No host answers.",
-  "setup.checkedHint": "{node} asked for each of these addresses in the nodes' subnet {subnet}.",
+  "setup.checkedHint": "{node} has asked for each address of {range}.",
   "setup.unchecked": "Not checked.",
-  "setup.uncheckedHint":
-    "These addresses are in the nodes' subnet {subnet}, but no speaker could ask whether a host uses them.",
+  "setup.uncheckedHint": "No speaker could ask whether a host uses these addresses.",
   "setup.noneFree":
     "No address near the end of the nodes' subnet {subnet} is free. Enter a range that no other host uses.",
   "setup.dhcp":
@@ -83,6 +82,13 @@ export const en = {
   "router.notRun": "Never run: compare it with the manual",
   "router.none":
     "There is no text for this peer. It needs a valid BGPPeer with one address and one AS number, and a node with an address of that family.",
+  "setup.inSubnet": "Choose addresses in the nodes' subnet {subnet}, such as {range}.",
+  "setup.used": "In use.",
+  "setup.usedHint": "Other hosts answer for {addresses}.",
+  "setup.partlyChecked": "Checked in part.",
+  "setup.partlyCheckedHint": "No host answers for the first {count} addresses. The others were not checked.",
+  "setup.wrongAs": "The AS numbers of the router and the BGPPeer do not match",
+  "setup.editPeer": "Change BGPPeer {peer}",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -102,10 +108,9 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.addressesLayer2": "노드의 서브넷에서 다른 호스트가 쓰지 않는 범위나 프리픽스를 입력하세요.",
   "setup.addressesBgp": "노드의 서브넷 밖에 있고 네트워크 어디에서도 쓰지 않는 범위나 프리픽스를 입력하세요.",
   "setup.checked": "응답하는 호스트가 없습니다.",
-  "setup.checkedHint": "{node} 노드가 서브넷 {subnet}에서 이 주소를 모두 확인했습니다.",
+  "setup.checkedHint": "{node} 노드가 {range} 범위의 모든 주소를 확인했습니다.",
   "setup.unchecked": "확인하지 못했습니다.",
-  "setup.uncheckedHint":
-    "노드의 서브넷 {subnet}에 속한 주소이지만, 다른 호스트가 쓰는지 스피커가 확인하지 못했습니다.",
+  "setup.uncheckedHint": "이 주소를 쓰는 호스트가 있는지 확인할 수 있는 스피커가 없었습니다.",
   "setup.noneFree":
     "노드의 서브넷 {subnet} 끝부분에 빈 주소가 없습니다. 다른 호스트가 쓰지 않는 범위를 입력하세요.",
   "setup.dhcp":
@@ -169,4 +174,12 @@ export const ko: Record<keyof typeof en, string> = {
   "router.notRun": "실행해 보지 않음: 매뉴얼과 비교하세요",
   "router.none":
     "이 피어의 설정은 만들 수 없습니다. 주소와 AS 번호가 하나씩인 유효한 BGPPeer와, 같은 주소 체계의 주소를 가진 노드가 필요합니다.",
+  "setup.inSubnet": "노드의 서브넷 {subnet}에서 {range} 같은 주소를 고르세요.",
+  "setup.used": "사용 중입니다.",
+  "setup.usedHint": "다른 호스트가 다음 주소에 응답합니다: {addresses}",
+  "setup.partlyChecked": "일부만 확인했습니다.",
+  "setup.partlyCheckedHint":
+    "처음 {count}개 주소에는 응답하는 호스트가 없습니다. 나머지는 확인하지 않았습니다.",
+  "setup.wrongAs": "라우터와 BGPPeer의 AS 번호가 맞지 않습니다",
+  "setup.editPeer": "BGPPeer {peer} 변경",
 };

@@ -71,6 +71,8 @@ export const predictionsKo = {
     "BGP 트래픽을 받는 노드가 바뀝니다. 라우터가 다른 노드로 보내는 연결은 끊어질 수 있습니다",
   "predict.no-node": '"{node}" 노드가 없습니다',
   "predict.stays": "다른 노드가 광고할 수 없어 {node} 노드에 남습니다",
+  "predict.not-former":
+    "{service} 서비스는 이전 주소({address})를 돌려받지 못합니다. 그 주소가 비어 있다면 적용한 뒤 서비스에 고정하세요",
   "predict.stays-local":
     "externalTrafficPolicy가 Local이고, 광고할 수 있는 다른 노드에 준비된 파드가 없습니다. 파드가 옮겨 갈 때까지 {node} 노드에 남습니다",
   "predict.older-speakers":

@@ -20,22 +20,21 @@ export const rulesKo = {
   "rule.selector-key": "{key} 값은 레이블 키가 아닙니다. name이나 prefix.example.org/name 형식으로 쓰십시오",
   "rule.selector-value":
     '{value} 값은 레이블 값이 아닙니다. 영문자, 숫자, "-", "_", "."로 63자까지 쓸 수 있고, 처음과 끝은 영문자나 숫자여야 합니다',
-  "rule.range-form":
-    "{text} 값은 CIDR도 범위도 아닙니다. 처음-끝(처음 <= 끝)이나 192.168.1.0/24 같은 CIDR로 쓰십시오",
+  "rule.range-form": "{text} 값은 CIDR도 범위도 아닙니다. 처음-끝(처음 <= 끝)이나 CIDR로 쓰십시오",
   "rule.range-single": "{text} 값은 단일 주소입니다. {prefix} 형식으로 쓰십시오",
   "rule.range-start":
-    "{text} 값은 범위가 아닙니다. 시작 {start} 값이 IP 주소가 아닙니다. 처음-끝(처음 <= 끝)이나 192.168.1.0/24 같은 CIDR로 쓰십시오",
+    "{text} 값은 범위가 아닙니다. 시작 {start} 값이 IP 주소가 아닙니다. 처음-끝(처음 <= 끝)이나 CIDR로 쓰십시오",
   "rule.range-end":
-    "{text} 값은 범위가 아닙니다. 끝 {end} 값이 IP 주소가 아닙니다. 처음-끝(처음 <= 끝)이나 192.168.1.0/24 같은 CIDR로 쓰십시오",
+    "{text} 값은 범위가 아닙니다. 끝 {end} 값이 IP 주소가 아닙니다. 처음-끝(처음 <= 끝)이나 CIDR로 쓰십시오",
   "rule.range-families":
     "{text} 값은 범위가 아닙니다. 한쪽은 IPv4이고 다른 쪽은 IPv6입니다. 주소 체계마다 범위를 따로 쓰십시오",
   "rule.range-reversed":
-    "{text} 값은 범위가 아닙니다. 시작이 끝보다 큽니다. 처음-끝(처음 <= 끝)이나 192.168.1.0/24 같은 CIDR로 쓰십시오",
+    "{text} 값은 범위가 아닙니다. 시작이 끝보다 큽니다. 처음-끝(처음 <= 끝)이나 CIDR로 쓰십시오",
   "rule.range-look-alike":
     '{text} 값은 범위가 아닙니다. "{plain}" 자리에 "{character}" ({point}) 문자가 있습니다',
   "rule.range-invisible": "{text} 값은 범위가 아닙니다. {after} 뒤에 보이지 않는 문자({point})가 있습니다",
   "rule.range-invisible-first": "{text} 값은 범위가 아닙니다. 맨 앞에 보이지 않는 문자({point})가 있습니다",
-  "rule.pool-empty": "주소가 없습니다. 192.168.1.240-192.168.1.250처럼 범위를 하나 이상 쓰십시오",
+  "rule.pool-empty": "주소가 없습니다. 처음-끝이나 CIDR 형식으로 범위를 하나 이상 쓰십시오",
   "rule.pool-too-many-ranges":
     "항목이 {count}개입니다. {rangesMax}개까지 지원합니다. 이웃한 주소를 한 범위로 쓰거나 풀을 나누십시오",
   "rule.pool-overlap":

@@ -36,7 +36,11 @@ export const schemaKo = {
   "text.syntax": "{line}번째 줄의 YAML을 읽을 수 없습니다: {details}",
   "text.too-large": "콘솔에서 다루기에는 오브젝트가 너무 크므로 kubectl을 쓰세요: {details}",
   "text.other-kind": '{field} 값이 {found}입니다. 여기에는 "{wanted}" 값이 필요합니다',
-  "text.address": '"{text}" 값은 IP 주소가 아닙니다. 192.168.1.241처럼 쓰세요',
+  "text.address":
+    '"{text}" 값은 IP 주소가 아닙니다. 포트나 프리픽스 길이 없이 IPv4 또는 IPv6 주소 하나를 쓰세요',
+  "text.reserved":
+    "{address} 주소는 이미 {service} 서비스에 예약되어 있습니다. 그 예약을 먼저 해제하거나 다른 주소를 고르세요",
+  "text.as-number": '"{text}" 값은 AS 번호가 아닙니다. 1부터 4294967295까지의 정수를 쓰세요',
   "text.service": '"{text}" 값은 서비스 이름이 아닙니다. shop/web처럼 네임스페이스/이름으로 쓰세요',
   "text.foreign-namespace": "이 계정으로 시험할 수 있는 네임스페이스: {namespaces}",
   "metadata.name-taken": '{kind} "{name}" 오브젝트가 이미 있습니다. 다른 이름을 쓰세요',

@@ -4,11 +4,10 @@ import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
-import { NewObject } from "../../views/actions/object_list.tsx";
 import { pageSizeDefault, poolPath, poolsPath, servicePath, servicesPath } from "../../views/paths.ts";
 import { PoolButtons, PoolRegion } from "../../views/pool.tsx";
 import { sortPools } from "../../views/pool_order.ts";
-import { PoolsRegion } from "../../views/pools.tsx";
+import { PoolsButtons, PoolsRegion } from "../../views/pools.tsx";
 import { t } from "../../views/reader.ts";
 import { ServiceRegion } from "../../views/service.tsx";
 import { ServicesRegion } from "../../views/services.tsx";
@@ -24,7 +23,7 @@ addressPages.get("/pools", (c) => {
   const query = parseQuery(poolSchema, c.req.query());
   const all = port.pools();
   const region = <PoolsRegion pools={sortPools(all, query)} isEmpty={all.length === 0} query={query} />;
-  return showList(c, "pools", poolsPath(query), region, { buttons: <NewObject kind="IPAddressPool" /> });
+  return showList(c, "pools", poolsPath(query), region, { buttons: <PoolsButtons /> });
 });
 
 addressPages.get("/pools/:name", (c) => {

@@ -3,16 +3,18 @@
 import { Hono } from "hono";
 import * as v from "valibot";
 import { RateLimit } from "#core/rate/mod.ts";
-import type { SetupRequest } from "#core/setup/mod.ts";
+import { normalized } from "#core/setup/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import type { SetupPort } from "../../ports.ts";
+import type { RangeCheck, SetupPort } from "../../ports.ts";
 import { keepOpen } from "../../serve.ts";
-import { peerPath } from "../../views/paths.ts";
+import { peerPath, setupPath } from "../../views/paths.ts";
 import { t } from "../../views/reader.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
+import { RangeResult } from "../../views/setup/range_hint.tsx";
 import { RouterTexts, TestPage } from "../../views/setup/test_result.tsx";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "../context.ts";
-import { show, showMessage, showRegion } from "../show.tsx";
+import { keepPage } from "../overload.ts";
+import { render, show, showMessage, showRegion } from "../show.tsx";
 
 const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
 const protocol = v.fallback(v.picklist(["layer2", "bgp"]), "layer2");
@@ -23,12 +25,13 @@ const form = v.object({
 });
 
 /** From the range for private use (RFC 6996). */
-const suggestedAsns = { myASN: "64512", peerASN: "64513" };
+const suggestedPeer = { peerAddress: "", myASN: "64512", peerASN: "64513" };
 
 /** From an empty cluster to a tested address in one step. */
 export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   const tests = new RateLimit<WallMs>({ capacity: 20, refillMs: 5_000, keysMax: 1_000 });
+  const checks = new RateLimit<WallMs>({ capacity: 10, refillMs: 3_000, keysMax: 1_000 });
 
   app.get("/setup", async (c) => {
     const chosen = v.parse(protocol, c.req.query("protocol"));
@@ -36,23 +39,46 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     const isLayer2 = chosen === "layer2";
     const suggestion = await setup.suggest({ mayAsk: mayCreate && isLayer2 });
     const addresses = isLayer2 ? (suggestion.range ?? "") : "";
-    const request = { protocol: chosen, pool: suggestion.pool, addresses, peerAddress: "", ...suggestedAsns };
-    return await showForm(c, { request, suggestion, mayCreate }, 200);
+    const request = {
+      protocol: chosen,
+      pool: suggestion.pool,
+      addresses,
+      ...suggestedPeer,
+      ...suggestion.peer,
+    };
+    const check = suggestion.range === undefined ? undefined : { used: [], checkedBy: suggestion.checkedBy };
+    return await showForm(c, { request, suggestion, check, mayCreate }, 200);
   });
 
   app.post("/setup", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
     if (!read.success) return await refuse(c, 422, t("refused.form"));
-    const { warned, ...request } = read.output satisfies SetupRequest;
+    const request = normalized(read.output);
     const plan = setup.plan(request);
-    const isWarningNew = plan.warnings.length > 0 && warned !== request.addresses;
-    if (plan.issues.length > 0 || plan.taken.length > 0 || isWarningNew)
-      return await showForm(c, { request, plan, mayCreate: true }, 422);
+    const shown = { request, plan, suggestion: await setup.suggest({ mayAsk: false }), mayCreate: true };
+    if (plan.issues.length > 0 || plan.taken.length > 0) return await showForm(c, shown, 422);
     keepOpen(c);
+    if (read.output.warned !== request.addresses) {
+      const isNewAtLayer2 = request.protocol === "layer2" && plan.objects.length > 0;
+      const check = isNewAtLayer2 ? await checkTyped(c, request.addresses) : undefined;
+      if (plan.warnings.length > 0 || check?.used.length) return await showForm(c, { ...shown, check }, 422);
+    }
     const failure = await setup.create(tokenOf(c), userOf(c), plan.objects);
-    if (failure) return await showForm(c, { request, plan, failure, mayCreate: true }, 422);
+    if (failure) return await showForm(c, { ...shown, failure }, 422);
     return await runTest(c, request.pool);
   });
+
+  app.post("/setup/check", async (c) => {
+    const read = v.safeParse(form, await c.req.parseBody());
+    if (!read.success) return await refuse(c, 422, t("refused.form"));
+    const { addresses } = normalized(read.output);
+    return c.html(render(c, <RangeResult range={addresses} check={await checkTyped(c, addresses)} />));
+  });
+
+  async function checkTyped(c: PageContext, addresses: string): Promise<RangeCheck> {
+    const mayAsk = (await setup.mayCreate(tokenOf(c))) && checks.take(userOf(c), c.var.port.now()) === 0;
+    return mayAsk ? await setup.check(addresses) : { used: [] };
+  }
 
   app.post("/setup/test", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
@@ -74,7 +100,13 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     const { port } = c.var;
     const pool = c.req.query("pool") ?? "";
     if (!port.pool(pool)) return await refuse(c, 404, t("setup.noPool", { pool }));
-    const props = { pool, test: setup.lastTest(pool), routers: setup.routerSides(pool) };
+    const routers = setup.routerSides(pool);
+    const problems = port
+      .overview()
+      .problems.filter(
+        ({ about }) => about?.kind === "BGPPeer" && routers.some(({ peer }) => peer === about.name),
+      );
+    const props = { pool, test: setup.lastTest(pool), routers, problems };
     return await showRegion(c, <TestPage {...props} />, {
       title: t("setup.testTitle", { pool }),
       section: "pools",
@@ -93,6 +125,8 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
 }
 
 async function showForm(c: PageContext, props: SetupProps, status: 200 | 422): Promise<Response> {
+  // Back and a change of the language must lead to the same variant of the form.
+  if (c.req.method === "POST") c.header("HX-Replace-Url", setupPath(props.request.protocol));
   return await show(c, <SetupPage {...props} />, {
     title: t("setup.title"),
     section: "pools",
@@ -102,5 +136,6 @@ async function showForm(c: PageContext, props: SetupProps, status: 200 | 422): P
 }
 
 async function refuse(c: PageContext, status: 403 | 404 | 422 | 429, sentence: string): Promise<Response> {
+  if (c.req.method === "POST") keepPage(c, sentence);
   return await showMessage(c, status, t("setup.title"), sentence, "pools");
 }

@@ -4,11 +4,16 @@ import type { Child } from "hono/jsx";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceDetail } from "#core/report/mod.ts";
 import { annotate, type FieldNote } from "../../ports.ts";
-import { type AddressRequest, type ServiceRequest, targetOfRequest } from "../../routes/address_request.ts";
+import {
+  type AddressRequest,
+  type ServiceRequest,
+  serviceChange,
+  targetOfRequest,
+} from "../../routes/address_request.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
 import { Crumb, Heading, Section } from "../parts/blocks.tsx";
 import { objectPath } from "../paths.ts";
-import { may, now, t, words } from "../reader.ts";
+import { exists, may, now, t, words } from "../reader.ts";
 import { ChangeButton, HiddenFields } from "./change_button.tsx";
 import { FieldError, RefusalNote } from "./refusal.tsx";
 
@@ -104,6 +109,30 @@ export function ReserveForm({ pool, address, service, faults = [] }: ReserveForm
   );
 }
 
+/** A Service that exists would reserve its address again, so its own annotation is removed instead of the pool's entry. */
+export function EndReservation({
+  pool,
+  namespace,
+  name,
+  by,
+}: Record<"pool" | "namespace" | "name" | "by", string>) {
+  const [label, about] = [t("actions.endReservation"), `${namespace}/${name}`];
+  const target = { kind: "Service", namespace, name } as const;
+  if (by === "service" && exists(target))
+    return (
+      <ChangeButton change={annotate(target, serviceAnnotations.reserve.patch(null))} {...{ label, about }} />
+    );
+  if (!may("patch", { kind: "IPAddressPool", name: pool })) return null;
+  return (
+    <form class="inline" method="post" action="/reserve">
+      <HiddenFields fields={{ pool, endReservationOf: about }} />
+      <button type="submit" aria-label={`${label}: ${about}`}>
+        {label}
+      </button>
+    </form>
+  );
+}
+
 interface ServiceActionsProps {
   service: ServiceDetail;
   /** The pools that can give the Service an address. */
@@ -129,7 +158,7 @@ export function ServiceActions({ service, pools }: ServiceActionsProps) {
         {form("pin", asks.addresses ?? held)}
         {asks.addresses === undefined ? null : (
           <ChangeButton
-            change={annotate(target, serviceAnnotations.loadBalancerIps.patch(null))}
+            change={serviceChange({ action: "pin", namespace, service: name, value: "" }, addresses)}
             label={t("actions.unpin")}
           />
         )}

@@ -10,8 +10,6 @@ interface ChangeButtonProps {
   /** Distinguishes buttons with the same label for screen readers. */
   about?: string;
   isDangerous?: boolean;
-  /** The input of a form beside the button, which Cancel brings back. */
-  input?: Record<string, string>;
 }
 
 /** Whether the user may make the change. Only a component can ask. */
@@ -21,11 +19,11 @@ export function mayChange(change: Change, created?: ObjectName): boolean {
 }
 
 /** Leads to the preview of one change. Users who may not make it see nothing. */
-export function ChangeButton({ change, target, label, about, isDangerous, input }: ChangeButtonProps) {
+export function ChangeButton({ change, target, label, about, isDangerous }: ChangeButtonProps) {
   if (!mayChange(change, target)) return null;
   return (
     <form class="inline" method="post" action="/preview">
-      <HiddenFields fields={{ change: JSON.stringify(change), ...input }} />
+      <HiddenFields fields={{ change: JSON.stringify(change) }} />
       <button
         type="submit"
         class={isDangerous ? "quiet danger" : undefined}
@@ -47,3 +45,16 @@ export function HiddenFields({ fields }: { fields: Record<string, string | undef
     </>
   );
 }
+
+/** Tells a repetition of a write from a new one with the same content (routes/once.ts). */
+export function RequestId() {
+  return <input type="hidden" name="request" value={crypto.randomUUID()} />;
+}
+
+/** A hidden button that asks for this page again and writes nothing. The language switch presses it. */
+export function ShowAgain({ path, name }: { path: string; name?: string }) {
+  return <button type="submit" hidden data-again formaction={path} formnovalidate name={name} value="true" />;
+}
+
+/** For a form whose answer may take longer than that of a page. */
+export const slowForm = { "hx-config": "timeout:120s" } as const;

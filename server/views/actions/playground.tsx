@@ -11,8 +11,7 @@ import { ReasonList } from "../parts/reason_list.tsx";
 import { column, ListTable } from "../parts/table.tsx";
 import { PathView } from "../path_view.tsx";
 import { poolPath } from "../paths.ts";
-import { t, words } from "../reader.ts";
-import { ChangeButton } from "./change_button.tsx";
+import { may, t, words } from "../reader.ts";
 import { Editor } from "./editor.tsx";
 
 export interface PlaygroundProps {
@@ -41,7 +40,7 @@ export function PlaygroundPage(props: PlaygroundProps) {
 export function Playground({ text, parsed, podNodes, tried, refusal, objects }: PlaygroundProps) {
   return (
     <div id="playground" class="stack">
-      <Outcome tried={tried} text={text} podNodes={podNodes} />
+      <Outcome tried={tried} />
       <Editor kind="Service" text={text} parsed={parsed} objects={objects} refusal={refusal}>
         <div class="field">
           <label for="pod-nodes">{t("playground.podNodes")}</label>
@@ -62,7 +61,7 @@ export function Playground({ text, parsed, podNodes, tried, refusal, objects }: 
   );
 }
 
-function Outcome({ tried, text, podNodes }: Pick<PlaygroundProps, "tried" | "text" | "podNodes">) {
+function Outcome({ tried }: Pick<PlaygroundProps, "tried">) {
   if (!tried) return null;
   const { service, exists, backups, routes, sharedWith, warnings } = tried;
   const { namespace, name, addresses, pool, announcers, pending, refusals } = service;
@@ -73,12 +72,7 @@ function Outcome({ tried, text, podNodes }: Pick<PlaygroundProps, "tried" | "tex
         {exists ? (
           <ServiceLink service={`${namespace}/${name}`} />
         ) : (
-          <ChangeButton
-            change={{ what: "create", kind: "Service", text }}
-            target={{ kind: "Service", namespace, name }}
-            input={{ nodes: podNodes.join(", ") }}
-            label={t("playground.create")}
-          />
+          <CreateButton namespace={namespace} name={name} />
         )}
       </div>
       <dl class="facts">
@@ -113,6 +107,20 @@ function Outcome({ tried, text, podNodes }: Pick<PlaygroundProps, "tried" | "tex
         <PathView trace={service.trace} />
       </details>
     </section>
+  );
+}
+
+/** It sends the editor, whose text may be newer than this result. The hidden button comes first, so that Enter still only tries. */
+function CreateButton({ namespace, name }: { namespace: string; name: string }) {
+  if (!may("create", { kind: "Service", namespace, name })) return null;
+  const ofEditor = { type: "submit", form: "editor", name: "source", value: "text" } as const;
+  return (
+    <>
+      <button {...ofEditor} hidden />
+      <button {...ofEditor} id="create-service" formaction="/preview">
+        {t("playground.create")}
+      </button>
+    </>
   );
 }
 

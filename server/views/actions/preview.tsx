@@ -2,11 +2,11 @@
 
 import type { Owner } from "#core/report/mod.ts";
 import type { Preview } from "../../ports.ts";
-import { Code, Crumb, Heading, Section } from "../parts/blocks.tsx";
+import { Code, Crumb, Heading, MarkLine, Section } from "../parts/blocks.tsx";
 import { Mark, MarkedNotes, Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";
 import { t } from "../reader.ts";
-import { HiddenFields } from "./change_button.tsx";
+import { HiddenFields, RequestId, ShowAgain } from "./change_button.tsx";
 import { EffectList } from "./effects.tsx";
 import { NoteText } from "./refusal.tsx";
 
@@ -20,7 +20,7 @@ export interface PreviewProps {
 
 /** The effects of a change with a button to apply it, or the text to copy if the object has a source elsewhere. */
 export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
-  const { target, owner, warnings, lines, text, effects, outcome, change } = preview;
+  const { target, owner, warnings, lines, text, effects, outcome, change, isIneffective } = preview;
   const { kind, name } = target;
   const isNew = change.what === "create";
   const back = isNew ? "/configuration" : objectPath(target);
@@ -37,6 +37,7 @@ export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
             <Mark tone="warning" word={t("preview.changed")} />
           </p>
         ) : null}
+        {isIneffective ? <MarkLine kind="calm" tone="critical" word={t("preview.ineffective")} /> : null}
         {owner === undefined ? null : <OwnerNote owner={owner} />}
         <EffectList effects={effects} hasWarnings={warnings.length > 0} />
         {warnings.length === 0 ? null : (
@@ -54,11 +55,8 @@ export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
         )}
         <form class="toolbar" method="post" action={owner === undefined ? "/apply" : "/preview"}>
           <HiddenFields fields={{ change: JSON.stringify(change), outcome, ...input }} />
-          {isChanged && owner === undefined ? (
-            <button type="submit" class={change.what === "delete" ? "danger" : "primary"}>
-              {t(change.what === "delete" ? "preview.delete.do" : "preview.do")}
-            </button>
-          ) : null}
+          <RequestId />
+          {isChanged && owner === undefined ? <ApplyButton {...preview} /> : null}
           {input === undefined ? (
             <a class="button" href={back}>
               {t("preview.cancel")}
@@ -68,9 +66,20 @@ export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
               {t("preview.cancel")}
             </button>
           )}
+          <ShowAgain path="/preview" />
         </form>
       </div>
     </>
+  );
+}
+
+function ApplyButton({ change, isIneffective }: Preview) {
+  const label =
+    change.what === "delete" ? "preview.delete.do" : isIneffective ? "preview.anyway" : "preview.do";
+  return (
+    <button type="submit" class={label === "preview.do" ? "primary" : "danger"}>
+      {t(label)}
+    </button>
   );
 }
 

@@ -85,7 +85,7 @@ const texts: Record<MapBox["kind"], Texts> = {
     return {
       name: fault === "waiting" ? t("network.noAddress") : pool,
       details: [fault ? t(`problems.${fault}`, { count }) : services],
-      href: servicesPath({ search: name, state: fault === "waiting" ? "pending" : fault }),
+      href: servicesPath({ search: name && `pool:${name}`, state: fault === "waiting" ? "pending" : fault }),
     };
   },
 };

@@ -3,7 +3,7 @@
 import { type Edit, fieldLines, undoOf } from "#core/history/mod.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
 import { ChangeButton, mayChange } from "../actions/change_button.tsx";
-import { t } from "../reader.ts";
+import { exists, t } from "../reader.ts";
 
 interface EditProps {
   row: HistoryRow;
@@ -61,7 +61,8 @@ function value(Tag: "del" | "ins", text: string) {
 function UndoButton({ row, edit }: EditProps) {
   const undo = undoOf(row.kind, edit);
   if (undo.what === "impossible") return <p class="muted">{t(`history.lacks.${undo.lacks}`)}</p>;
-  if (!mayChange(undo)) return null;
+  // A deletion can be undone only while the name is free, and anything else only while the object exists.
+  if (!mayChange(undo) || exists(edit.object) === (undo.what === "create")) return null;
   return (
     <div class="actions">
       <ChangeButton

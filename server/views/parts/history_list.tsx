@@ -2,7 +2,7 @@
 
 import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
 import { roundedLength } from "../../incident_text.ts";
-import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths.ts";
+import { historyPath, peerPath, poolPath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { Section } from "./blocks.tsx";
 import { Folded } from "./folded.tsx";
@@ -157,7 +157,7 @@ function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
   if (is === "node") return <a href={speakerPath(name)}>{name}</a>;
   if (is === "address") {
     return (
-      <a class="address" href={listPath("/layer2", { search: name })}>
+      <a class="address" href={`/search?q=${encodeURIComponent(name.replace(/\/(32|128)$/, ""))}`}>
         {name}
       </a>
     );

@@ -2,7 +2,7 @@
 
 import type { JSX } from "hono/jsx/jsx-runtime";
 import type { Refusal, SafeModePreview } from "../../ports.ts";
-import { HiddenFields } from "../actions/change_button.tsx";
+import { HiddenFields, RequestId, ShowAgain } from "../actions/change_button.tsx";
 import { EffectList } from "../actions/effects.tsx";
 import { RefusalNote } from "../actions/refusal.tsx";
 import { Crumb, Heading, MarkLine, Section } from "../parts/blocks.tsx";
@@ -46,12 +46,14 @@ export function SafeModePreviewPage({ preview, isOutdated }: SafeModePreviewProp
         </Section>
         <form class="toolbar" method="post" action={safeModePath}>
           <HiddenFields fields={{ isOn: String(isOn), outcome }} />
+          <RequestId />
           {owner ? null : (
             <button type="submit" class="primary">
               {t(`safeMode.${action}`)}
             </button>
           )}
           <CancelLink />
+          <ShowAgain path={safeModePath} name="again" />
         </form>
       </div>
     </>

@@ -2,52 +2,69 @@
 
 import type { Child } from "hono/jsx";
 import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
-import type { SetupFailure, Suggestion } from "../../ports.ts";
+import type { RangeCheck, SetupFailure, Suggestion } from "../../ports.ts";
+import { RequestId, slowForm } from "../actions/change_button.tsx";
 import { RefusalNote } from "../actions/refusal.tsx";
 import { Heading, MarkLine } from "../parts/blocks.tsx";
+import { setupPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
+import { checkedWhileTyping, RangeHint } from "./range_hint.tsx";
 
 export interface SetupProps {
   request: SetupRequest;
   mayCreate: boolean;
-  /** Before the form is submitted. */
-  suggestion?: Suggestion;
-  /** After it. */
+  suggestion: Suggestion;
+  /** Whether hosts use the addresses of the request. */
+  check?: RangeCheck;
+  /** Set after the form is submitted. */
   plan?: SetupPlan;
   failure?: SetupFailure;
 }
 
 /** One form for a pool with its advertisement, and for BGP its peer. */
 export function SetupPage(props: SetupProps) {
-  const { request, mayCreate, plan, failure } = props;
+  const { request, suggestion, check, mayCreate, plan, failure } = props;
   const { protocol } = request;
   const warnings = plan?.issues.length === 0 ? plan.warnings : [];
+  const isWarned = warnings.length > 0 || Boolean(check?.used.length);
   return (
     <div class="setup">
       <Heading title={t("setup.title")} />
       <nav class="choices" aria-label={t("setup.protocol")}>
         {(["layer2", "bgp"] as const).map((one) => (
-          <a
-            href={one === "bgp" ? "/setup?protocol=bgp" : "/setup"}
-            aria-current={one === protocol ? "page" : undefined}
-          >
+          <a href={setupPath(one)} aria-current={one === protocol ? "page" : undefined}>
             <strong>{t(`setup.${one}`)}</strong> <span class="muted">{t(`setup.${one}Hint`)}</span>
           </a>
         ))}
       </nav>
-      {/* The test may take longer than htmx waits. */}
-      <form class="sheet" method="post" action="/setup" hx-boost="false">
+      <form
+        id="setup-form"
+        class="sheet"
+        method="post"
+        action="/setup"
+        novalidate
+        data-keeps="typed"
+        {...slowForm}
+      >
+        <RequestId />
         {failure === undefined ? null : <Failure failure={failure} />}
         <input type="hidden" name="protocol" value={protocol} />
         <Field
           {...props}
           name="addresses"
-          example={protocol === "bgp" ? "203.0.113.0/28" : "192.168.1.240-192.168.1.250"}
-          hint={protocol === "bgp" ? t("setup.addressesBgp") : <RangeHint {...props} />}
+          example={protocol === "bgp" ? "203.0.113.0/28" : suggestion.range}
+          more={protocol === "layer2" && mayCreate ? checkedWhileTyping : undefined}
+          hint={
+            protocol === "bgp" ? (
+              t("setup.addressesBgp")
+            ) : (
+              <RangeHint suggestion={suggestion} range={request.addresses} check={check} />
+            )
+          }
         />
         {protocol === "bgp" ? (
           <>
-            <Field {...props} name="peerAddress" example="192.168.1.1" hint={t("setup.peerAddressHint")} />
+            <Field {...props} name="peerAddress" hint={t("setup.peerAddressHint")} />
             <div class="pair">
               <Field {...props} name="peerASN" hint={t("setup.peerASNHint")} />
               <Field {...props} name="myASN" hint={t("setup.myASNHint")} />
@@ -55,7 +72,7 @@ export function SetupPage(props: SetupProps) {
           </>
         ) : null}
         <Field {...props} name="pool" hint={t(`setup.${protocol}Makes`)} />
-        {warnings.length === 0 ? null : (
+        {!isWarned ? null : (
           <div role="alert">
             <input type="hidden" name="warned" value={request.addresses} />
             {warnings.map((why) => (
@@ -66,7 +83,7 @@ export function SetupPage(props: SetupProps) {
         {mayCreate ? (
           <p class="actions">
             <button type="submit" class="primary">
-              {t(warnings.length > 0 ? "setup.anyway" : "setup.create")}
+              {t(isWarned ? "setup.anyway" : "setup.create")}
             </button>
             <span class="muted">{t("setup.takes")}</span>
           </p>
@@ -78,14 +95,15 @@ export function SetupPage(props: SetupProps) {
   );
 }
 
-const patterns: Partial<Record<SetupField, string>> = {
-  pool: "[a-z0-9]([a-z0-9.\\-]*[a-z0-9])?",
-  peerASN: "[0-9]{1,10}",
-  myASN: "[0-9]{1,10}",
-};
+interface FieldProps extends SetupProps {
+  name: SetupField;
+  example?: string;
+  hint: Child;
+  /** Further attributes of the input. */
+  more?: Record<string, string>;
+}
 
-function Field(props: SetupProps & { name: SetupField; example?: string; hint: Child }) {
-  const { name, example, request, plan, hint } = props;
+function Field({ name, example, request, plan, hint, more }: FieldProps) {
   const errors = [
     ...(plan?.issues ?? [])
       .filter(({ field }) => field === name)
@@ -99,7 +117,7 @@ function Field(props: SetupProps & { name: SetupField; example?: string; hint: C
     <div class="field">
       <label for={id}>{t(`setup.${name}`)}</label>
       <input
-        {...{ id, name, value: request[name], placeholder: example, pattern: patterns[name] }}
+        {...{ id, name, value: request[name], placeholder: example, ...more }}
         type="text"
         required
         autocomplete="off"
@@ -116,24 +134,6 @@ function Field(props: SetupProps & { name: SetupField; example?: string; hint: C
         <div class="muted">{hint}</div>
       </div>
     </div>
-  );
-}
-
-function RangeHint({ suggestion }: SetupProps) {
-  const { subnet, range, checkedBy: node } = suggestion ?? {};
-  return (
-    <>
-      {subnet === undefined ? (
-        <p>{t("setup.addressesLayer2")}</p>
-      ) : range === undefined ? (
-        <p>{t("setup.noneFree", { subnet })}</p>
-      ) : node === undefined ? (
-        <MarkLine tone="warning" word={t("setup.unchecked")} text={t("setup.uncheckedHint", { subnet })} />
-      ) : (
-        <MarkLine tone="good" word={t("setup.checked")} text={t("setup.checkedHint", { subnet, node })} />
-      )}
-      <p>{t("setup.dhcp")}</p>
-    </>
   );
 }
 

@@ -1,18 +1,24 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Problem } from "#core/report/mod.ts";
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import type { AddressTest } from "../../ports.ts";
+import { sessionCause } from "../../session_cause.ts";
+import { RequestId, slowForm } from "../actions/change_button.tsx";
 import type { Finding } from "../diagnostics.tsx";
 import { Code } from "../parts/blocks.tsx";
 import { Clock, Mark, QuotedLine } from "../parts/inline.tsx";
-import { poolPath } from "../paths.ts";
+import { editPath, poolPath } from "../paths.ts";
+import { ProblemCards } from "../problems.tsx";
 import { may, t, words } from "../reader.ts";
 
 interface TestProps {
   pool: string;
   test: AddressTest | undefined;
   routers: readonly RouterSide[];
+  /** The overview's problems of these routers' BGPPeers. */
+  problems: readonly Problem[];
 }
 
 const tones = { works: "good", partly: "warning", fails: "critical" } as const;
@@ -20,20 +26,32 @@ const tryTones = { passed: "good", failed: "critical", skipped: "info" } as cons
 const exposeCommand = "kubectl expose deployment NAME --type=LoadBalancer --port=80";
 
 /** The last test of a pool, and the configuration of its routers. */
-export function TestPage({ pool, test, routers }: TestProps) {
+export function TestPage({ pool, test, routers, problems }: TestProps) {
+  // A session that is merely down waits for the router's configuration below.
+  const faults = problems.filter(
+    ({ code, severity }) => code !== "bgp.session-down" && severity === "critical",
+  );
   return (
     <div class="stack">
       <div class="setup sheet">
         {test ? <Result pool={pool} test={test} /> : <p>{t("setup.untested")}</p>}
+        {faults.length > 0 ? <ProblemCards problems={faults} /> : null}
         <div class="actions">
           {may("create", { kind: "IPAddressPool" }) && (
-            // The test may take longer than htmx waits.
-            <form class="inline" method="post" action="/setup/test" hx-boost="false">
+            <form class="inline" method="post" action="/setup/test" {...slowForm}>
+              <RequestId />
               <input type="hidden" name="pool" value={pool} />
               <button type="submit" class={test?.verdict === "works" ? undefined : "primary"}>
                 {t(test ? "setup.again" : "setup.test")}
               </button>
             </form>
+          )}
+          {routers.map(({ peer: name }) =>
+            may("patch", { kind: "BGPPeer", name }) ? (
+              <a class="button" href={editPath({ kind: "BGPPeer", name })}>
+                {t("setup.editPeer", { peer: name })}
+              </a>
+            ) : null,
           )}
           <a class="button" href={poolPath(pool)}>
             {t("setup.toPool")}
@@ -57,11 +75,16 @@ export function TestPage({ pool, test, routers }: TestProps) {
 function Result({ pool, test }: { pool: string; test: AddressTest }) {
   const { verdict, address = "", port, temporary, service = "" } = test;
   const waitsForRouter = test.steps.some(({ step, hasPassed }) => step === "sessions" && !hasPassed);
+  const hasWrongAs = test.steps.some(
+    (each) => each.step === "sessions" && /Bad Peer AS/.test(each.error?.text ?? ""),
+  );
   const isOpen = port !== undefined && temporary === undefined;
   return (
     <>
       <h2 id="verdict" class="verdict">
-        {waitsForRouter ? (
+        {hasWrongAs ? (
+          <Mark tone="critical" word={t("setup.wrongAs")} />
+        ) : waitsForRouter ? (
           <Mark tone="warning" word={t("setup.waits")} />
         ) : (
           <Mark tone={tones[verdict]} word={t(`setup.${verdict}`, { address })} />
@@ -106,8 +129,11 @@ function findingsOf(pool: string, test: AddressTest): Finding[] {
 
 function findingOf(step: TestStep, service: string): Finding {
   const tone = step.hasPassed ? "good" : "critical";
-  if (step.step === "sessions")
-    return { tone, word: t("setup.sessions", { up: step.up, total: step.total }), quoted: step.error?.text };
+  if (step.step === "sessions") {
+    const { up, total, error } = step;
+    const cause = error ? `. ${sessionCause(error, words)}` : "";
+    return { tone, word: t("setup.sessions", { up, total }) + cause, quoted: error?.text };
+  }
   const why = step.why ? ` ${words.reason(step.why)}` : "";
   if (step.step !== "address")
     return { tone, word: t(`setup.by.${step.step}`, { nodes: step.nodes.join(", ") }) + why };
