@@ -86,6 +86,8 @@ export class Observer {
   #observesFrom: WallMs = Infinity;
   #observedAt: WallMs = Infinity;
   #unconfirmedSince: WallMs = Infinity;
+  /** When a running speaker was last unreadable. It may have announced its addresses until then. */
+  #unsureAt: WallMs = 0;
 
   /** Merges entries into the record, such as those that another controller has stored. */
   learn(record: Partial<IncidentRecord>, now: WallMs): void {
@@ -143,6 +145,7 @@ export class Observer {
     // The fault that hides a speaker from the controller may also keep requests from its node.
     const isUnsure = unconfirmed.size + presumedServices(state).size + unreadNodes(state).length > 0;
     this.#unconfirmedSince = isUnsure ? Math.min(this.#unconfirmedSince, now) : Infinity;
+    if (isUnsure) this.#unsureAt = now;
     const isGap = now - this.#unconfirmedSince >= unconfirmedMaxMs;
     const { observed } = this.#ongoing;
     const changedFaults = newIn(faults, before.faults);
@@ -331,7 +334,9 @@ export class Observer {
    */
   #seenAt({ services }: ClusterState, service: string, now: WallMs): WallMs {
     const { status, since = now } = services.get(service) ?? {};
-    return status === "unannounced" && now - since < recentMs ? Math.max(this.#observesFrom, since) : now;
+    return status === "unannounced" && now - since < recentMs
+      ? Math.max(this.#observesFrom, this.#unsureAt, since)
+      : now;
   }
 
   /**

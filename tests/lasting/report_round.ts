@@ -1,5 +1,5 @@
 /** Draws and plays a round in which the client judges the report. It needs no promised time, so it also has the default settings. */
-import { type RouterTraits, type Shape, speakersOf } from "../network/shapes.ts";
+import type { RouterTraits, Shape } from "../network/shapes.ts";
 import { describeRound, diceFor, drawRound, drawRouter } from "./draw.ts";
 import { type Fault, faultKinds } from "./faults.ts";
 import { type MistakeName, mistakes } from "./mistakes.ts";
@@ -52,7 +52,8 @@ export function describeReportRound({ fault, mistake }: ReportRound): string {
 }
 
 /** Begins and ends with a healthy cluster. */
-export async function playReportRound(site: Site, { shape }: Network, round: ReportRound): Promise<Result> {
+export async function playReportRound(site: Site, network: Network, round: ReportRound): Promise<Result> {
+  const { shape } = network;
   await using client = await site.startClient();
   const unhealthy = await untilHealthy(site, client);
   if (unhealthy.length > 0)
@@ -66,7 +67,7 @@ export async function playReportRound(site: Site, { shape }: Network, round: Rep
   await Bun.sleep(phaseMs.calm);
   const lost = await client.lost();
   for (const service of servicesOf(shape)) {
-    const subject = { round, speakers: speakersOf(shape), service, startedAt, lost: lost[service.name] };
+    const subject = { round, network, service, startedAt, lost: lost[service.name] };
     violations.push(
       ...statesAgree(subject, readings),
       ...outagesAgree(subject, await site.past(service.name)),

@@ -1,8 +1,9 @@
 /** Rules 7 and 8: the client's log decides whether the state and the recorded outages of a Service are true. */
 import type { Health, OutageRow } from "#core/report/mod.ts";
 import { shortestOutageSeconds } from "#tools/promises.ts";
+import { speakersOf } from "../network/shapes.ts";
 import type { ReportRound } from "./report_round.ts";
-import { codesOf } from "./rules.ts";
+import { codesOf, type Network } from "./rules.ts";
 import { type Past, requestEveryMs, type States, type Status } from "./site.ts";
 import type { WatchedService } from "./workload.ts";
 
@@ -25,27 +26,50 @@ export interface Reading extends Span, Pick<Status, "exitCode" | "problems">, Pi
 
 interface Subject {
   readonly round: ReportRound;
-  /** The nodes that run a speaker. */
-  readonly speakers: readonly string[];
+  readonly network: Network;
   readonly service: WatchedService;
   readonly startedAt: number;
   /** When each failed request began. */
   readonly lost: readonly number[];
 }
 
+/** The rows of docs/promises.md, "Losses that no node observes", that a round can draw. */
+function unobservedBy({
+  round: { fault, mistake },
+  network: { shape, router },
+  service,
+}: Subject): "check" | "router" | undefined {
+  if (!fault) return undefined;
+  const isLastSpeaker =
+    speakersOf(shape).length > 1 &&
+    speakersOf(shape).filter((node) => !fault.nodes.includes(node)).length < 2;
+  if (isLastSpeaker && mistake?.name.endsWith("wrong-port") && mistake.service.name === service.name)
+    return "check";
+  const isOfBgpAlone = fault.name === "no-gateway" && fault.card.subnet !== shape.poolSubnet;
+  return isOfBgpAlone && !router.hasBfd && service.name === "routed" ? "router" : undefined;
+}
+
 /** Rule 7. Returns the first reading that contradicts the client, if there is one. */
-export function statesAgree(
-  { round, service: { name }, startedAt, lost }: Subject,
-  readings: readonly Reading[],
-): string[] {
-  const violations = readings.flatMap((reading) => {
-    const wrong =
-      contradiction(reading, reading.healths[name], lost) ??
-      // After a fault's repair, the check needs its usual time to find a mistake that the fault has hidden.
-      (round.fault && round.mistake ? undefined : unreported(reading, lost));
-    const seconds = Math.round((reading.from - startedAt) / 1_000);
-    return wrong ? `rule 7: after ${seconds} s, ${name} ${wrong} (${codesOf(reading)})` : [];
-  });
+export function statesAgree(subject: Subject, readings: readonly Reading[]): string[] {
+  const {
+    round,
+    service: { name },
+    startedAt,
+    lost,
+    network,
+  } = subject;
+  const judgedFrom =
+    startedAt + (unobservedBy(subject) === "router" ? network.router.holdSeconds * 1_000 : 0);
+  const violations = readings
+    .filter(({ from }) => from >= judgedFrom)
+    .flatMap((reading) => {
+      const wrong =
+        contradiction(reading, reading.healths[name], lost) ??
+        // After a fault's repair, the check needs its usual time to find a mistake that the fault has hidden.
+        (round.fault && round.mistake ? undefined : unreported(reading, lost));
+      const seconds = Math.round((reading.from - startedAt) / 1_000);
+      return wrong ? `rule 7: after ${seconds} s, ${name} ${wrong} (${codesOf(reading)})` : [];
+    });
   return violations.slice(0, 1);
 }
 
@@ -98,7 +122,7 @@ export function outagesAgree(subject: Subject, { incidents, availability }: Past
     (at) => at >= startedAt && !explaining.some(({ from, to }) => from <= at && at <= to),
   );
   const missed = seriesIn(unexplained).filter(
-    (span) => span.to - span.from >= shortestMs(subject, lostShare(lost, span)),
+    (span) => !unobservedBy(subject) && span.to - span.from >= shortestMs(subject, lostShare(lost, span)),
   );
   return [
     ...invented.map(
@@ -143,11 +167,7 @@ function seriesIn(lost: readonly number[]): Span[] {
   return all.filter((span) => lostShare(lost, span) > 0.1);
 }
 
-function shortestMs({ round: { fault, mistake }, speakers }: Subject, share: number): number {
-  // docs/promises.md: only a check finds a closed port, and the last working speaker has nobody to send its SYNs.
-  const isLastSpeaker =
-    speakers.length > 1 && speakers.filter((node) => !fault?.nodes.includes(node)).length < 2;
-  if (isLastSpeaker && mistake?.name.endsWith("wrong-port")) return Infinity;
+function shortestMs({ round: { fault } }: Subject, share: number): number {
   const { failover, objects, check, partial } = shortestOutageSeconds;
   if (share < 0.9) return partial * 1_000;
   const isNodeGone = fault?.damage.off !== undefined || fault?.name === "no-carrier";

@@ -119,6 +119,7 @@ if (isAll)
       ["a Service that is created again while the controller is cut off", "one-node --seed 19"],
       ["a BGP session that outlives its card's carrier", "one-node --seed 23"],
       ["a node that has lost only its heartbeats", "second-card --seed 101"],
+      ["a speaker that restarts after it was stuck", "second-card --seed 321"],
       ["a router whose hold timer expires last", "two-nodes --seed 111"],
       ["a corrected port on a single node", "one-node --seed 111"],
       ["a new Service that inherits an address", "hypervisor --seed 4"],
