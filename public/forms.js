@@ -105,8 +105,9 @@ document.addEventListener(
 
 const isPostForm = (element) => element.matches("form[method=post]");
 document.addEventListener("htmx:config:request", (event) => {
-  const form = event.detail.ctx.sourceElement;
-  if (isPostForm(form) && form.ariaBusy === "true") event.preventDefault();
+  const { ctx } = event.detail;
+  if (isPostForm(ctx.sourceElement) && ctx.sourceElement.ariaBusy === "true") event.preventDefault();
+  if (ctx.request.submitter?.matches("[data-again]")) ctx.push = "false";
 });
 document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
   if (isPostForm(ctx.sourceElement)) ctx.sourceElement.ariaBusy = "true";

@@ -41,6 +41,8 @@ function hasInput() {
   return document.querySelector("form[data-typed], [data-again]") !== null;
 }
 
+addEventListener("beforeunload", (event) => hasInput() && event.preventDefault());
+
 /** The login page leads back here. If that would lose input, the banner asks for the new token instead. */
 function endLogin(mustStay = hasInput()) {
   if (!mustStay && trouble !== "expired") return location.reload();

@@ -170,6 +170,7 @@ function macs({ text, isMac }: Wanted, port: ConsolePort): Found[] {
 }
 
 /** Leads to the history, which also has objects that are gone. */
-export function inHistory(text: string): Found {
+export function inHistory(typed: string): Found {
+  const text = searchedText(typed);
   return { kind: "history", name: text, href: historyPath({ search: text }), isExact: false };
 }

@@ -1,11 +1,12 @@
 /** Explains in the console why a write would be refused, or what it would warn of, with a translatable reason for each field. */
-import { configurationAfter, type ValidatedConfiguration } from "#core/cluster/mod.ts";
+import { type ClusterState, configurationAfter, type ValidatedConfiguration } from "#core/cluster/mod.ts";
 import {
   annotationsOfKind,
   isSameContent,
   listOfKind,
   parseConfig,
   type SecretFacts,
+  serviceAnnotations,
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
@@ -90,6 +91,17 @@ export function isIneffective(
   return [...effects.refused, ...effects.unreachable].some(({ service }) => service === key);
 }
 
+/** A Service keeps the address to which it is no longer pinned, which surprises whoever undoes the pin. */
+function stayingUnpinned({ before, after }: Prediction, service: string): FieldNote[] {
+  const isPinned = ({ allocations }: ClusterState): boolean => {
+    const view = allocations.view(service);
+    return Boolean(view && (serviceAnnotations.loadBalancerIps.text(view) || view.loadBalancerIP));
+  };
+  const [had, has] = [before, after].map(({ groups }) => groups.addressesOf(service).join(", "));
+  if (!isPinned(before) || isPinned(after) || !has || has !== had) return [];
+  return [{ path: "", why: reason("predict.stays-unpinned", { address: has }) }];
+}
+
 /** The Services that lost an address with their pool, and would not get it back although a pool has it again. */
 function withoutFormerAddress({ before, after }: Prediction): FieldNote[] {
   const returned = (service: string): AddressText[] =>
@@ -110,7 +122,7 @@ function withoutFormerAddress({ before, after }: Prediction): FieldNote[] {
  */
 export function warningsOf(
   prediction: Prediction,
-  { kind, name }: ObjectName,
+  { kind, namespace, name }: ObjectName,
   texts: readonly string[],
 ): Preview["warnings"] {
   const issues = prediction.after.configuration?.issues ?? [];
@@ -138,5 +150,6 @@ export function warningsOf(
         why: found.why,
       };
     });
+  if (kind === "Service") return [...others, ...stayingUnpinned(prediction, `${namespace}/${name}`)];
   return [...own, ...others, ...(kind === "IPAddressPool" ? withoutFormerAddress(prediction) : [])];
 }

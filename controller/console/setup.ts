@@ -82,7 +82,10 @@ export class Setup implements SetupPort {
     const unheld = addresses.filter((address) => !state.groups.isHeld(address));
     if (!subnet || unheld.length === 0) return { used: [] };
     const scan = await this.#recentScan(unheld.join(), subnet, (node) => this.#probes.scan(node, unheld));
-    return { ...scan, onlyFirst: hasMore ? addresses.length : undefined };
+    // A node does not answer its own request.
+    const ofNodes = new Set<string>([...state.nodes.values()].flatMap(({ internalIPs }) => internalIPs));
+    const used = unheld.filter((address) => scan.used.includes(address) || ofNodes.has(address));
+    return { ...scan, used, onlyFirst: hasMore ? addresses.length : undefined };
   }
 
   #recentScan(key: string, subnet: NodeSubnet, ask: Ask): Promise<Scan> {

@@ -62,7 +62,8 @@ function partOf(
  */
 function isConfiguration(kind: string, name: string): boolean {
   const own = annotationsOfKind.get(kind)?.find((one) => one.name === name || one.formerName === name);
-  if (own) return !own.isState && own !== serviceAnnotations.announcedAgain;
+  if (own)
+    return !own.isState && own !== serviceAnnotations.announcedAgain && own !== serviceAnnotations.probe;
   return name !== lastApplied && !["Service", "Node", "BGPPeer"].includes(kind);
 }
 

@@ -299,3 +299,16 @@ test("a wrong port has an incident of its own during a node's fault", () => {
     [["node2"], 0],
   ]);
 });
+
+test("an outage has no known end if the speakers only become unreadable", () => {
+  const site = new Site().pods("web", nodes).pass(60);
+  const observe = () => {
+    for (let second = 0; second < 15; second++)
+      site.observer.observe(site.cluster.pass(1_000).state, site.now);
+  };
+  site.cluster.speaker("node1", site.reports.node1);
+  observe();
+  for (const node of nodes) site.cluster.silence(node);
+  observe();
+  expect(site.incidents()).toMatchObject([{ outages: [{ service: "default/web", isOpen: true }] }]);
+});

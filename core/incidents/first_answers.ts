@@ -3,7 +3,7 @@
  * ever been able to rely on it. A Service that cannot be checked counts as answering once it is announced and has no known problem.
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { reportedProofs, type ServiceVerdict } from "#core/report/mod.ts";
+import { presumedServices, reportedProofs, type ServiceVerdict } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { IncidentRecord } from "./record.ts";
 
@@ -69,7 +69,9 @@ export class FirstAnswers {
     // Lost requests delay the check's result.
     const isInDoubt = verdict?.isBeingChecked || verdict?.harm?.isPartial || isInherited || undefined;
     waiting.checkedSince = isInDoubt && (waiting.checkedSince ?? now);
-    const isServing = verdict?.health === "answers" || verdict?.health === "announced";
+    const isServing =
+      verdict?.health === "answers" ||
+      (verdict?.health === "announced" && !presumedServices(state).has(service));
     if (!verdict || (isServing && now - (waiting.checkedSince ?? -Infinity) >= checkedWithinMs))
       this.#waiting.delete(service);
   }

@@ -274,7 +274,8 @@ export class Observer {
       if (!outage) continue;
       const { at, withinMs } = timeOf(state, service, verdict, recoveredAt);
       // Only a check that passes shows that a failed one has recovered. In safe mode, for example, no check runs.
-      const isOpen = (verdict.effect.startsWith("delivery.") && health === "announced" && !next) || undefined;
+      const isUnchecked = verdict.effect.startsWith("delivery.") && health === "announced" && !next;
+      const isOpen = isUnchecked || presumedServices(state).has(service) || undefined;
       const endedAt = at > outage.startedAt ? at : recoveredAt;
       ended.push({ ...outage, endedAt, endWithinMs: isOpen ? undefined : withinMs, isOpen });
     }

@@ -125,7 +125,7 @@ function fieldOf({ kind, path }: ConfigIssue): SetupField {
 }
 
 export function freePoolName(state: ClusterState): string {
-  return freeName(state, "IPAddressPool", "first-pool", "pool");
+  return freeName(state, "IPAddressPool", state.config.pools.length === 0 ? "first-pool" : "pool-2", "pool");
 }
 
 function freeName(state: ClusterState, kind: SetupObject["kind"], first: string, stem: string): string {

@@ -12,6 +12,7 @@ import { formatCount, formatDuration, formatElapsed, formatShare, numberFormats 
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
+import { sessionCauseKey } from "./session_cause.ts";
 import { type Arguments, fill, hasPlaceholder } from "./template.ts";
 
 type Messages = typeof messagesEn;
@@ -32,6 +33,8 @@ export interface Words {
   details(why: Reason): string[];
   /** The clause after "was down because". `code` is that of the problem that caused the outage. */
   outageCause(outage: { readonly code: string; readonly why?: Reason }, form?: "clause" | "sentence"): string;
+  /** Why a BGP session has failed, without the protocol's own words. */
+  sessionCause(error: { readonly text: string; readonly why?: Reason }): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
   remedy(problem: { readonly code: ProblemCode; readonly why?: Reason }): string;
   number(value: number): string;
@@ -57,7 +60,9 @@ function wordsOf(language: Language): Words {
     };
     if (language === "en") return fill(template, params);
     const protocol = protocolsKo[String(params.protocol)];
-    const text = fill(template, protocol === undefined ? params : { ...params, protocol });
+    const isOfSession = why.code === "bgp.session-failing" || why.code === "bgp.session-lost";
+    const error = isOfSession && messages[sessionCauseKey(String(params.error))].replace(/\.$/, "");
+    const text = fill(template, { ...params, ...(protocol && { protocol }), ...(error && { error }) });
     return text.replaceAll(hiddenValue, "(비공개)");
   };
   const causeTemplate = (why: Reason): string => rowOf(why)?.text[language] ?? reasons[why.code];
@@ -82,6 +87,8 @@ function wordsOf(language: Language): Words {
         .find((text) => !hasPlaceholder(text));
       return exact ?? inForm(generalOutageCause(code)[language]);
     },
+    sessionCause: ({ text, why }) =>
+      why ? `${sentence(reasons[why.code], why)}.` : messages[sessionCauseKey(text)],
     remedy({ code, why = reason(code) }) {
       return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
     },

@@ -121,7 +121,9 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
   });
 
   // Reload sends a GET, which cannot repeat a preview: start again at the configuration.
-  app.on("GET", ["/preview", "/apply", "/draft", "/reserve"], (c) => c.redirect("/configuration", 303));
+  app.on("GET", ["/preview", "/apply", "/draft", "/reserve"], (c) =>
+    c.redirect("/configuration?done=gone", 303),
+  );
   return app;
 }
 

@@ -21,6 +21,7 @@ export const outcomes = {
   probe: "info",
   already: "info",
   ineffective: "warning",
+  gone: "info",
 } as const;
 export type WriteOutcome = keyof typeof outcomes;
 

@@ -3,7 +3,6 @@
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import { type SessionCondition, sessionCondition } from "#core/report/shapes/mod.ts";
-import { sessionCause } from "../session_cause.ts";
 import { Bfd } from "./bfd.tsx";
 import { Folded } from "./parts/folded.tsx";
 import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
@@ -91,7 +90,7 @@ function ErrorAgo({ session: { lastError } }: { session: BgpSessionRow }) {
   const isTranslated = words.language !== "en";
   return (
     <>
-      {isTranslated ? sessionCause(lastError, words) : original}{" "}
+      {isTranslated ? words.sessionCause(lastError) : original}{" "}
       <span class="muted number">
         {t("bgp.errorAgo", { duration: words.duration(now() - lastError.at) })}
       </span>

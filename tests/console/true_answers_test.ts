@@ -116,6 +116,10 @@ describe("the console", () => {
     expect(html).toContain("&quot;spec&quot;:{&quot;loadBalancerIP&quot;:&quot;192.0.2.10&quot;}");
   });
 
+  test("says that a Service keeps its address without the pin", async () => {
+    expect((await ask("by-pool", "pin", "")).text).toContain("keeps 192.0.2.21 without the pin");
+  });
+
   test("finds a Service by a URL, a port, its cluster IP and the address that it asks for", async () => {
     await cluster.service("found", { "metallb.io/loadBalancerIPs": "192.0.2.9" });
     const { spec } = await cluster.service("waiting", { "metallb.io/loadBalancerIPs": "203.0.113.7" });
@@ -127,6 +131,7 @@ describe("the console", () => {
       expect(await hit(text)).toBe("/services/default/found");
     for (const text of [spec.clusterIP, "203.0.113.7"])
       expect((await admin.open(`/search?q=${text}`)).text).toContain("default/waiting");
+    expect((await admin.open("/search?q=192.0.2.29:80")).html).toContain('href="/history?search=192.0.2.29"');
     expect((await admin.open("/search?q=nothing")).text).toContain("No Service, pool, node or peer matches.");
     expect((await admin.open("/search?q=default")).text).toContain("More results");
     expect((await admin.open("/pools?search=192.0.2.27")).text).toMatch(/second/);
@@ -203,6 +208,8 @@ describe("the console", () => {
       myASN: "64500",
       peerASN: "64501",
     });
+    const other = { protocol: "bgp", pool: "more", addresses: "10.8.0.0/28", ...spec, myASN: "64999" };
+    expect((await admin.open("/setup", other)).html).toContain('href="/configuration/edit/BGPPeer/tor"');
     expect((await admin.open("/pools")).html).toContain('href="/setup"');
   });
 });

@@ -79,6 +79,8 @@ export const predictionsTexts = {
   "predict.stays": "no other node can announce it, so it stays on node {node}",
   "predict.not-former":
     "{service} does not get back {address}, which it had before. If that address is free, pin the Service to it afterwards",
+  "predict.stays-unpinned":
+    "the Service keeps {address} without the pin. To give it another address, pin it to that one",
   "predict.stays-local":
     "its externalTrafficPolicy is Local, and no other node that may announce it has a ready Pod. It stays on node {node} until its Pods move",
   "predict.older-speakers":

@@ -196,6 +196,7 @@ export const en = {
   "preview.anyway": "Store anyway",
   "actions.endReservation": "End",
   "refused.awayTitle": "The result is unknown",
+  "done.gone": "A preview cannot be opened again. If you have not applied it, make the change once more",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -396,4 +397,5 @@ export const ko: Record<keyof typeof en, string> = {
   "preview.anyway": "그래도 저장",
   "actions.endReservation": "해제",
   "refused.awayTitle": "결과를 알 수 없습니다",
+  "done.gone": "미리 보기는 다시 열 수 없습니다. 아직 적용하지 않았다면 변경을 다시 입력하세요",
 };

@@ -228,6 +228,7 @@ export const en = {
   "bgp.cause.noRoute": "The node cannot reach the router.",
   "bgp.cause.noAnswer": "The router does not answer.",
   "bgp.cause.other": "The connection has failed.",
+  "bgp.cause.routerAs": "The router has another AS number than the BGPPeer expects.",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -455,4 +456,5 @@ export const ko: Record<keyof typeof en, string> = {
   "bgp.cause.noRoute": "노드가 라우터에 도달할 수 없습니다.",
   "bgp.cause.noAnswer": "라우터가 응답하지 않습니다.",
   "bgp.cause.other": "연결에 실패했습니다.",
+  "bgp.cause.routerAs": "라우터의 AS 번호가 BGPPeer에 설정된 번호와 다릅니다.",
 };

@@ -18,7 +18,8 @@ export const en = {
   "setup.checked": "No host answers.",
   "setup.checkedHint": "{node} has asked for each address of {range}.",
   "setup.unchecked": "Not checked.",
-  "setup.uncheckedHint": "No speaker could ask whether a host uses these addresses.",
+  "setup.uncheckedHint":
+    "No speaker could ask for these addresses. It can do so only within its node's subnet.",
   "setup.noneFree":
     "No address near the end of the nodes' subnet {subnet} is free. Enter a range that no other host uses.",
   "setup.dhcp":
@@ -84,11 +85,13 @@ export const en = {
     "There is no text for this peer. It needs a valid BGPPeer with one address and one AS number, and a node with an address of that family.",
   "setup.inSubnet": "Choose addresses in the nodes' subnet {subnet}, such as {range}.",
   "setup.used": "In use.",
-  "setup.usedHint": "Other hosts answer for {addresses}.",
+  "setup.usedHint": "Nodes or other hosts use {addresses}.",
   "setup.partlyChecked": "Checked in part.",
   "setup.partlyCheckedHint": "No host answers for the first {count} addresses. The others were not checked.",
   "setup.wrongAs": "The AS numbers of the router and the BGPPeer do not match",
   "setup.editPeer": "Change BGPPeer {peer}",
+  "setup.peerTaken":
+    "BGPPeer {peer} has this address already, with other AS numbers. Use its numbers, or change it first.",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -110,7 +113,8 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.checked": "응답하는 호스트가 없습니다.",
   "setup.checkedHint": "{node} 노드가 {range} 범위의 모든 주소를 확인했습니다.",
   "setup.unchecked": "확인하지 못했습니다.",
-  "setup.uncheckedHint": "이 주소를 쓰는 호스트가 있는지 확인할 수 있는 스피커가 없었습니다.",
+  "setup.uncheckedHint":
+    "이 주소를 확인할 수 있는 스피커가 없었습니다. 스피커는 자기 노드의 서브넷에 있는 주소만 확인할 수 있습니다.",
   "setup.noneFree":
     "노드의 서브넷 {subnet} 끝부분에 빈 주소가 없습니다. 다른 호스트가 쓰지 않는 범위를 입력하세요.",
   "setup.dhcp":
@@ -176,10 +180,12 @@ export const ko: Record<keyof typeof en, string> = {
     "이 피어의 설정은 만들 수 없습니다. 주소와 AS 번호가 하나씩인 유효한 BGPPeer와, 같은 주소 체계의 주소를 가진 노드가 필요합니다.",
   "setup.inSubnet": "노드의 서브넷 {subnet}에서 {range} 같은 주소를 고르세요.",
   "setup.used": "사용 중입니다.",
-  "setup.usedHint": "다른 호스트가 다음 주소에 응답합니다: {addresses}",
+  "setup.usedHint": "노드나 다른 호스트가 다음 주소를 사용합니다: {addresses}",
   "setup.partlyChecked": "일부만 확인했습니다.",
   "setup.partlyCheckedHint":
     "처음 {count}개 주소에는 응답하는 호스트가 없습니다. 나머지는 확인하지 않았습니다.",
   "setup.wrongAs": "라우터와 BGPPeer의 AS 번호가 맞지 않습니다",
   "setup.editPeer": "BGPPeer {peer} 변경",
+  "setup.peerTaken":
+    "BGPPeer {peer}에 이 주소가 다른 AS 번호로 이미 설정되어 있습니다. 그 번호를 쓰거나 BGPPeer를 먼저 변경하세요.",
 };

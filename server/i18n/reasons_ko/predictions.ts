@@ -73,6 +73,8 @@ export const predictionsKo = {
   "predict.stays": "다른 노드가 광고할 수 없어 {node} 노드에 남습니다",
   "predict.not-former":
     "{service} 서비스는 이전 주소({address})를 돌려받지 못합니다. 그 주소가 비어 있다면 적용한 뒤 서비스에 고정하세요",
+  "predict.stays-unpinned":
+    "고정을 해제해도 서비스는 {address} 주소를 유지합니다. 다른 주소를 주려면 그 주소로 고정하세요",
   "predict.stays-local":
     "externalTrafficPolicy가 Local이고, 광고할 수 있는 다른 노드에 준비된 파드가 없습니다. 파드가 옮겨 갈 때까지 {node} 노드에 남습니다",
   "predict.older-speakers":

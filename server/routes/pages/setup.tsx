@@ -71,8 +71,10 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
   app.post("/setup/check", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
     if (!read.success) return await refuse(c, 422, t("refused.form"));
-    const { addresses } = normalized(read.output);
-    return c.html(render(c, <RangeResult range={addresses} check={await checkTyped(c, addresses)} />));
+    const request = normalized(read.output);
+    const { why } = setup.plan(request).issues.find(({ field }) => field === "addresses") ?? {};
+    const check = why ? undefined : await checkTyped(c, request.addresses);
+    return c.html(render(c, <RangeResult range={request.addresses} check={check} whyInvalid={why} />));
   });
 
   async function checkTyped(c: PageContext, addresses: string): Promise<RangeCheck> {

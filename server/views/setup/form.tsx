@@ -6,7 +6,7 @@ import type { RangeCheck, SetupFailure, Suggestion } from "../../ports.ts";
 import { RequestId, slowForm } from "../actions/change_button.tsx";
 import { RefusalNote } from "../actions/refusal.tsx";
 import { Heading, MarkLine } from "../parts/blocks.tsx";
-import { setupPath } from "../paths.ts";
+import { editPath, setupPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { checkedWhileTyping, RangeHint } from "./range_hint.tsx";
 
@@ -110,7 +110,7 @@ function Field({ name, example, request, plan, hint, more }: FieldProps) {
       .map(({ why, message }) => (why ? words.reason(why) : message)),
     ...(plan?.taken ?? [])
       .filter(({ kind }) => name === (kind === "BGPPeer" ? "peerAddress" : "pool"))
-      .map((object) => t("setup.taken", { object: nameOf(object) })),
+      .map((object) => <Taken object={object} />),
   ];
   const id = `setup-${name}`;
   return (
@@ -134,6 +134,18 @@ function Field({ name, example, request, plan, hint, more }: FieldProps) {
         <div class="muted">{hint}</div>
       </div>
     </div>
+  );
+}
+
+function Taken({ object }: { object: SetupObject }) {
+  const { kind, metadata } = object;
+  if (kind !== "BGPPeer") return <>{t("setup.taken", { object: nameOf(object) })}</>;
+  const peer = metadata.name;
+  return (
+    <>
+      {t("setup.peerTaken", { peer })}{" "}
+      <a href={editPath({ kind, name: peer })}>{t("setup.editPeer", { peer })}</a>
+    </>
   );
 }
 

@@ -1,8 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Reason } from "#core/reason/mod.ts";
 import type { RangeCheck, Suggestion } from "../../ports.ts";
 import { MarkLine } from "../parts/blocks.tsx";
-import { t } from "../reader.ts";
+import { t, words } from "../reader.ts";
 
 /** Makes the field of the layer 2 addresses check what is typed into it. */
 export const checkedWhileTyping = {
@@ -40,9 +41,10 @@ export function RangeHint({
 }
 
 /** `public/forms.js` empties it as soon as the field changes. */
-export function RangeResult({ range, check }: RangeProps) {
+export function RangeResult({ range, check, whyInvalid }: RangeProps & { whyInvalid?: Reason }) {
   return (
     <div id="range-check" data-about="setup-addresses" aria-live="polite">
+      {whyInvalid && <MarkLine tone="warning" word={t("setup.unchecked")} text={words.reason(whyInvalid)} />}
       {check && range !== "" ? <Verdict range={range} {...check} /> : null}
     </div>
   );

@@ -4,7 +4,6 @@ import type { Problem } from "#core/report/mod.ts";
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import type { AddressTest } from "../../ports.ts";
-import { sessionCause } from "../../session_cause.ts";
 import { RequestId, slowForm } from "../actions/change_button.tsx";
 import type { Finding } from "../diagnostics.tsx";
 import { Code } from "../parts/blocks.tsx";
@@ -131,7 +130,7 @@ function findingOf(step: TestStep, service: string): Finding {
   const tone = step.hasPassed ? "good" : "critical";
   if (step.step === "sessions") {
     const { up, total, error } = step;
-    const cause = error ? `. ${sessionCause(error, words)}` : "";
+    const cause = error ? `: ${words.sessionCause(error)}` : "";
     return { tone, word: t("setup.sessions", { up, total }) + cause, quoted: error?.text };
   }
   const why = step.why ? ` ${words.reason(step.why)}` : "";
