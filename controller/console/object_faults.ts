@@ -12,7 +12,13 @@ import {
 } from "#core/config/mod.ts";
 import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import { type Effects, lintFindings, type Prediction, secretPath } from "#core/report/mod.ts";
+import {
+  type Effects,
+  lintFindings,
+  type Prediction,
+  secretPath,
+  whyPreferenceUnmet,
+} from "#core/report/mod.ts";
 import { configObject, hasCode, type KubeClient, type KubeObject, resources, secretFacts } from "#k8s/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
 import type { FieldNote, ObjectName, Preview, WritableKind } from "#server/ports.ts";
@@ -88,7 +94,18 @@ export function isIneffective(
       false
     );
   const key = `${namespace}/${name}`;
+  if (unmetPreference(prediction, key).length > 0) return true;
   return [...effects.refused, ...effects.unreachable].some(({ service }) => service === key);
+}
+
+/** Why the Service would not move to the node that it now names. */
+function unmetPreference({ before, after }: Prediction, service: string): FieldNote[] {
+  const { preferredNode } = serviceAnnotations;
+  const [had, has] = [before, after].map(({ allocations }) =>
+    preferredNode.read(allocations.view(service) ?? {}),
+  );
+  const why = has === had ? undefined : whyPreferenceUnmet(after, service);
+  return why ? [{ path: "", why }] : [];
 }
 
 /** A Service keeps the address to which it is no longer pinned, which surprises whoever undoes the pin. */
@@ -150,6 +167,8 @@ export function warningsOf(
         why: found.why,
       };
     });
-  if (kind === "Service") return [...others, ...stayingUnpinned(prediction, `${namespace}/${name}`)];
+  const service = `${namespace}/${name}`;
+  if (kind === "Service")
+    return [...others, ...stayingUnpinned(prediction, service), ...unmetPreference(prediction, service)];
   return [...own, ...others, ...(kind === "IPAddressPool" ? withoutFormerAddress(prediction) : [])];
 }

@@ -17,6 +17,8 @@ export const protocolLevels = {
   ndpAndShutdown: 1,
   /** Release 0.10.0: a node that spares connections has no flap damping. */
   sparedConnections: 2,
+  /** Release 0.10.0: a Service may name the node that it prefers. */
+  preferredNode: 2,
 } as const;
 
 export const ownProtocolLevel: number = Math.max(...Object.values(protocolLevels));

@@ -2,6 +2,7 @@
  * What should be announced for a Service: the speakers' own election and routes, computed from the state. For the real
  * state this tells why something is not announced. For a predicted state it is all that there is.
  */
+
 import {
   announceBgp,
   type BgpAnnouncement,
@@ -21,8 +22,15 @@ import {
   type NodeFacts,
   selectsPool,
 } from "#core/cluster/mod.ts";
-import { ElectionGroup, elect, type Layer2Election, planSpread } from "#core/l2/election/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
+import {
+  ElectionGroup,
+  elect,
+  type Layer2Election,
+  planSpread,
+  whyNotPreferred,
+} from "#core/l2/election/mod.ts";
+import { type Reason, reason, withCause } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { drainedOverBgp } from "./cordons.ts";
 import { expectedSessions } from "./expected_sessions.ts";
@@ -221,4 +229,14 @@ export function expectedRoutes(state: ClusterState, key: string): ExpectedRoute[
       }
   }
   return found;
+}
+
+/** Why the node in the Service's `metallb.io/preferred-node` does not win the election, if it names one. */
+export function whyPreferenceUnmet(state: ClusterState, service: string): Reason | undefined {
+  const node = serviceAnnotations.preferredNode.read(state.allocations.view(service) ?? {});
+  const election =
+    node === undefined ? undefined : electionOf(state, state.groups.addressesOf(service)[0] ?? "");
+  if (node === undefined || !election) return undefined;
+  const cause = whyNotPreferred(election, node);
+  return cause && withCause("announce.preferred-unmet", { node }, cause);
 }

@@ -14,6 +14,7 @@ import {
   isAdvertised,
   offeredRoutes,
   whyConflict,
+  whyPreferenceUnmet,
   whyProbing,
 } from "./expected.ts";
 import { lintFindings } from "./findings.ts";
@@ -197,7 +198,9 @@ function layer2Steps(state: ClusterState, { service, addresses }: Decision): Tra
   if (!isAdvertised(state, service, "l2Advertisements")) return [];
   const steps = electionSteps(state, service, addresses[0] ?? "");
   const parts = [...Map.groupBy(addresses, (address) => electionOf(state, address)?.addresses[0]).values()];
-  if (parts.length < 2) return steps;
+  const whyUnmet = whyPreferenceUnmet(state, service);
+  const unmet = whyUnmet ? [step("announcer", service, "noted", whyUnmet)] : [];
+  if (parts.length < 2) return [...steps, ...unmet];
   // Several announcers: a step for each, and one for each node that is no candidate.
   const announcers = parts.flatMap((part): TraceStep[] => {
     const [first = ""] = part;
@@ -207,7 +210,11 @@ function layer2Steps(state: ClusterState, { service, addresses }: Decision): Tra
     const why = reason("announce.won-own-address", { node, address: part.join(", ") });
     return [step("announcer", node, "chosen", why)];
   });
-  return [...announcers, ...steps.filter(({ stage, verdict }) => stage === "node" && verdict === "blocked")];
+  return [
+    ...announcers,
+    ...steps.filter(({ stage, verdict }) => stage === "node" && verdict === "blocked"),
+    ...unmet,
+  ];
 }
 
 /** The election determines who should announce; the speakers report who does. */

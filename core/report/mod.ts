@@ -22,6 +22,7 @@ export {
   isAdvertised,
   isOfSilentNode,
   offeredRoutes,
+  whyPreferenceUnmet,
 } from "./expected.ts";
 export {
   findingsOf,

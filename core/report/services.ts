@@ -224,5 +224,6 @@ function asksOf(view: Partial<ServiceView>): ServiceDetail["asks"] {
     loadBalancerIps.text(view) || view.loadBalancerIP || undefined,
   ];
   const isReserved = reserve.read(view) || undefined;
-  return pool || addresses || isReserved ? { pool, addresses, isReserved } : undefined;
+  const node = serviceAnnotations.preferredNode.read(view);
+  return pool || addresses || isReserved || node ? { pool, addresses, isReserved, node } : undefined;
 }

@@ -1,15 +1,22 @@
-/** The short forms that move a Service, pin its address, or reserve one. */
+/** The short forms that move a Service to a pool or a node, pin its address, or reserve one. */
 import * as v from "valibot";
 import { formatReservations, poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import { formatAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { isDnsLabel } from "#core/schema/mod.ts";
-import type { Change, FieldNote, ObjectName, Outcome, StoredObject } from "../ports.ts";
+import {
+  annotate,
+  type Change,
+  type FieldNote,
+  type ObjectName,
+  type Outcome,
+  type StoredObject,
+} from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
 const typed = v.pipe(v.string(), v.trim(), v.maxLength(253));
 const ofService = v.object({
-  action: v.picklist(["move", "pin"]),
+  action: v.picklist(["move", "pin", "prefer"]),
   namespace: name,
   service: name,
   value: typed,
@@ -35,6 +42,8 @@ export function targetOfRequest(request: AddressRequest): ObjectName {
 export function serviceChange(request: ServiceRequest, held: readonly string[]): Change {
   const { addressPool, loadBalancerIps } = serviceAnnotations;
   const value = request.value || null;
+  if (request.action === "prefer")
+    return annotate(targetOfRequest(request), serviceAnnotations.preferredNode.patch(value));
   const isMoving = value?.split(",").some((address) => !held.includes(address.trim()));
   const annotations =
     request.action === "pin"

@@ -221,8 +221,10 @@ async function showAddressForm(
   const { namespace = "", name } = target;
   const isSeen = c.var.port.service(namespace, name) !== undefined;
   const pools = isSeen ? c.var.features.actions.poolsFor(namespace, name).sort(compareNames) : [];
+  const isOfNode = "action" in request && request.action === "prefer";
+  const choices = isOfNode ? c.var.port.speakers().map(({ node }) => node) : pools;
   c.header("HX-Replace-Url", objectPath(target));
-  return await show(c, <AddressFormPage request={request} pools={pools} refusal={refusal} />, {
+  return await show(c, <AddressFormPage request={request} choices={choices} refusal={refusal} />, {
     title: name,
     section: sectionOf(target),
     status: refusal && refusalStatuses[refusal.code],

@@ -30,9 +30,11 @@ interface ServiceProps {
   past: Past;
   /** Pools to move it to. */
   pools: readonly string[];
+  /** The nodes with a speaker. */
+  nodes: readonly string[];
 }
 
-export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
+export function ServiceRegion({ service, pools, nodes, history, past }: ServiceProps) {
   const url = servicePath(service.namespace, service.name);
   const { summary, details } = briefSummaryOf(service, words);
   const remedy = serviceRemedy(service.problem, words);
@@ -60,7 +62,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
       <ServiceCheck service={service} />
       <ServiceEgress egress={service.egress} />
       <TrafficCharts series={service.throughput} />
-      <ServiceActions service={service} pools={pools} />
+      <ServiceActions service={service} pools={pools} nodes={nodes} />
       <SubjectHistory
         rows={history}
         subject={{ is: "service", name: `${service.namespace}/${service.name}` }}

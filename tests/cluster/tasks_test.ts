@@ -58,7 +58,7 @@ onCluster("docs/troubleshooting.md", setup, () => {
     using admin = terminal();
     await setDemo({ selector: { app: "misspelt" } });
     const [address] = await addressesOfService("metallb-demo");
-    await untilSaid(explain, "no endpoint that is ready");
+    await untilSaid(explain, "app=misspelt");
     expect(await admin.run(block("My Service does not answer"))).toContain("app=misspelt");
     expect(await admin.run(block("No Pod is ready"))).toContain("1/1");
 

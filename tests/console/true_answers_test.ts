@@ -79,6 +79,18 @@ describe("the console", () => {
     await cluster.client.remove(resources.services, "stray", "default");
   });
 
+  test("moves a Service to a node by its annotation, and says if that node cannot have the address", async () => {
+    const advertisement = creation("L2Advertisement", "first", { ipAddressPools: ["first"] });
+    await admin.apply(await preview(advertisement));
+    await cluster.service("picky");
+    await shows("/services/default/picky", "192.0.2.");
+    const shown = await ask("picky", "prefer", "node9");
+    expect(shown.text).toMatch(/would not work as written.*the cluster has no node9/s);
+    await admin.apply(shown);
+    await shows("/services/default/picky", "Stop preferring node9");
+    await cluster.client.remove(resources.services, "picky", "default");
+  });
+
   test("says that nothing will announce a new pool", async () => {
     const { text } = await preview(creation("IPAddressPool", "silent", { addresses: ["10.0.5.0/28"] }));
     expect(text).toMatch(/Warnings.*Advertisement/s);

@@ -99,7 +99,9 @@ describe.skipIf(lacking !== undefined)(title, () => {
     const metrics = await (await fetch(new URL("/metrics", cluster.loginUrl))).text();
     expect(metrics).toMatch(/^metallb_controller_services_pending 0$/m);
     expect(metrics).toMatch(/^metallb_controller_service_pending_oldest_seconds 0$/m);
-    expect((await metallb("explain", "default/elsewhere")).stdout).toContain("Another load balancer");
+    expect((await metallb("explain", "default/elsewhere")).stdout).toContain(
+      "metallb-ts ignores Service default/elsewhere",
+    );
   });
 
   test("no node has the advertised interface: the Service is not announced, and the reason names the interface", async () => {

@@ -43,7 +43,7 @@ describe.skipIf(lacking !== undefined)(
         "new MutationObserver(() => heard(document.getElementById('strip')?.textContent ?? '')).observe(document.body, { subtree: true, childList: true, characterData: true })",
       );
       await cluster.sandbox("kill", "controller");
-      await page.locator("#stream", { hasText: /Reconnecting|Not refreshed since/ }).waitFor();
+      await page.getByText("No contact with the controller since").waitFor();
       await cluster.sandbox("start", "controller");
       await page.locator("#stream", { hasText: "Live" }).waitFor();
       await page.getByRole("link", { name: "Pools", exact: true }).first().click();

@@ -190,7 +190,9 @@ describe("the administrator's verbs", () => {
     const { stdout, code } = await metallb(["status"]);
     expect(stdout).toContain("Services of type LoadBalancer: 3, reachable 1, down 1, waiting 1");
     expect(stdout).toMatch(/✗ Pool is full: first-pool.*\n +1 Service waits: default\/late/);
-    expect(stdout).toMatch(/✗ No node announces the address: default\/mail\n +.*no endpoint/);
+    expect(stdout).toMatch(
+      /✗ No node announces the address: default\/mail\n +no running Pod matches the selector app=mail/,
+    );
     expect(stdout).toMatch(/first-pool +192\.0\.2\.1-192\.0\.2\.2 +2\/2 +all/);
     expect(stdout).toMatch(/node1 +speaker-node1 +ready +1 +0/);
     expect(code).toBe(1);

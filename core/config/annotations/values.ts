@@ -109,6 +109,8 @@ export const poolName: ValueType<string> = {
   parse: (text) => text.trim() || undefined,
 };
 
+export const nodeName: ValueType<string> = { ...poolName, allowed: { en: "a node's name", ko: "노드 이름" } };
+
 export const hostName: ValueType<string> = {
   allowed: { en: "up to 63 letters, digits and hyphens", ko: "영문자, 숫자, 하이픈 63자 이하" },
   parse(value, reject) {

@@ -154,6 +154,12 @@ const criteria: readonly Criterion[] = [
       reason(group.isIncumbent(node) ? "announce.won-incumbent" : "announce.won", { node, count }),
   },
   {
+    isBehind: ({ node }, { group: { preferredNode }, electorate }) =>
+      preferredNode !== undefined && electorate.isPreferenceRanked && node.name !== preferredNode,
+    whyLost: ({ node }, _, winner) => reason("announce.preferred-elsewhere", { node: node.name, winner }),
+    whyWon: (node) => reason("announce.won-preferred", { node }),
+  },
+  {
     isBehind: ({ node }, { spread }) => spread !== undefined && node.name !== spread.first,
     whyLost: whySpreadElsewhere,
     whyWon: (node, count, { spread }) =>

@@ -49,6 +49,7 @@ export class Electorate {
   /** Every speaker has NET_ADMIN, so it forwards the ports of a shared address and the replies to egress connections. */
   readonly isForwardingKnown: boolean;
   readonly isNdpRanked: boolean;
+  readonly isPreferenceRanked: boolean;
   readonly limits: RemedyLimits;
   /** When flap damping ends, for each live node that has it. */
   readonly dampingEnds: ReadonlyMap<string, WallMs>;
@@ -66,6 +67,7 @@ export class Electorate {
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isNdpRanked = allSpeakersReach(nodes, "ndpAndShutdown");
+    this.isPreferenceRanked = allSpeakersReach(nodes, "preferredNode");
     this.limits = remedyLimitsOf(nodes);
     this.dampingEnds = dampingEnds(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;

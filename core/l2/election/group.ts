@@ -20,6 +20,7 @@ import {
 import { addressOfText, exactInterface, type IpAddress, parseAddresses } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { agreedNode } from "./preferred_node.ts";
 
 /** An `AddressGroup` with its Services. */
 export interface GroupInput {
@@ -51,6 +52,8 @@ export class ElectionGroup {
   readonly addressCount: number;
   /** The node with all Pods that call out from it. */
   readonly caller: string | undefined;
+  /** The node that its Services name in `metallb.io/preferred-node`. */
+  readonly preferredNode: string | undefined;
   readonly #local: LocalEndpoints[] = [];
   /** The announcer passes each port to the nodes with its Pods, so it needs a Pod of only one Service. */
   readonly #isPassedOn: boolean;
@@ -78,6 +81,7 @@ export class ElectionGroup {
     // A ServiceL2Status does not say which of several addresses its node has.
     this.incumbent = this.addressCount > 1 ? undefined : incumbent;
     this.caller = this.addressCount > 1 ? undefined : onlyEgressNode(services);
+    this.preferredNode = this.addressCount > 1 ? undefined : agreedNode(services);
     this.ads = only ? only.ads : [...new Set(selected.flatMap(({ ads }) => ads))];
     this.adsKey = only ? namesOf(only) : selected.map(namesOf).join("|");
     this.policy = policyOf(this.ads, this.addressCount > 1);
@@ -146,7 +150,7 @@ export class ElectionGroup {
     if (requiresConnectedRoute || this.caller || this.#local.length + this.#ownAddresses.length > 0)
       return undefined;
     const incumbent = failbackAfterMs > 0 ? (this.incumbent ?? "") : "";
-    return `${failbackAfterMs} ${incumbent} ${this.adsKey}`;
+    return `${failbackAfterMs} ${incumbent} ${this.preferredNode ?? ""} ${this.adsKey}`;
   }
 }
 

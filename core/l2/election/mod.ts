@@ -14,5 +14,6 @@ export { elect, type Layer2Election } from "./elect.ts";
 export { Electorate } from "./electorate.ts";
 export { ElectionGroup, interfacesOn } from "./group.ts";
 export { electDhcpNode, nodesOfPool } from "./pool_nodes.ts";
+export { whyNotPreferred } from "./preferred_node.ts";
 export { planSpread } from "./spread.ts";
 export type { Layer2Change, Layer2Entry, NodeRank, SpreadPlace, StandingIn } from "./types.ts";

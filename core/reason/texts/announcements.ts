@@ -140,5 +140,13 @@ export const announcementsTexts = {
     'this layer 2 advertisement selects pool "{pool}" and the Service, on the interfaces {interfaces}',
   "announce.egress-elsewhere":
     "{winner} comes before {node}, because all Pods that use this address for egress are there",
+  "announce.won-preferred": "the Service prefers {node} in metallb.io/preferred-node",
+  "announce.preferred-elsewhere": "the Service prefers {winner} to {node}",
+  "announce.preferred-unmet": "the preferred node {node} does not get the address: {details}",
+  "announce.preferred-unknown": "the cluster has no node {node}",
+  "announce.preferred-several": "the addresses of a Service with metallb.io/addresses go to different nodes",
+  "announce.preferred-shared":
+    "the Services that share the address must not name different nodes, and each of their namespaces must name this one",
+  "announce.preferred-older": "some speakers are too old to know the annotation",
   "announce.won-egress": "{node} has all Pods that use this address for egress",
 } as const satisfies Record<string, string>;

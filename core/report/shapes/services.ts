@@ -193,11 +193,12 @@ export const serviceDetailSchema = v.object({
   ...serviceSchema.entries,
   asks: v.optional(
     about(
-      "The annotations `metallb.io/address-pool`, `metallb.io/loadBalancerIPs` and `metallb.io/reserve`",
+      "The annotations `metallb.io/address-pool`, `metallb.io/loadBalancerIPs`, `metallb.io/reserve` and `metallb.io/preferred-node`",
       v.object({
         pool: v.optional(text),
         addresses: v.optional(text),
         isReserved: v.optional(v.literal(true)),
+        node: v.optional(text),
       }),
     ),
   ),

@@ -197,6 +197,8 @@ export const en = {
   "actions.endReservation": "End",
   "refused.awayTitle": "The result is unknown",
   "done.gone": "A preview cannot be opened again. If you have not applied it, make the change once more",
+  "actions.prefer": "Move to node",
+  "actions.unprefer": "Stop preferring {node}",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -398,4 +400,6 @@ export const ko: Record<keyof typeof en, string> = {
   "actions.endReservation": "해제",
   "refused.awayTitle": "결과를 알 수 없습니다",
   "done.gone": "미리 보기는 다시 열 수 없습니다. 아직 적용하지 않았다면 변경을 다시 입력하세요",
+  "actions.prefer": "이동할 노드",
+  "actions.unprefer": "{node} 노드 선호 해제",
 };

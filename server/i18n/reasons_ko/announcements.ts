@@ -143,5 +143,13 @@ export const announcementsKo = {
     '이 레이어 2 광고 설정은 "{pool}" 풀과 이 서비스를 선택하며 {interfaces} 인터페이스를 사용합니다',
   "announce.egress-elsewhere":
     "이 주소를 출발지로 쓰는 파드가 모두 {winner} 노드에 있어 그 노드가 {node} 노드보다 우선합니다",
+  "announce.won-preferred": "서비스가 metallb.io/preferred-node에서 {node} 노드를 선호합니다",
+  "announce.preferred-elsewhere": "서비스가 {node} 노드보다 {winner} 노드를 선호합니다",
+  "announce.preferred-unmet": "선호 노드({node})가 주소를 맡지 않습니다: {details}",
+  "announce.preferred-unknown": "클러스터에 {node} 노드가 없습니다",
+  "announce.preferred-several": "metallb.io/addresses가 있는 서비스의 주소는 여러 노드에 나뉩니다",
+  "announce.preferred-shared":
+    "주소를 공유하는 서비스가 서로 다른 노드를 지정하면 안 되고, 각 네임스페이스가 이 노드를 지정해야 합니다",
+  "announce.preferred-older": "일부 스피커가 이 애너테이션을 모르는 이전 버전입니다",
   "announce.won-egress": "이 주소를 출발지로 쓰는 파드가 모두 {node} 노드에 있습니다",
 } satisfies Partial<Record<ReasonCode, string>>;

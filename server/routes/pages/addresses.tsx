@@ -81,6 +81,7 @@ addressPages.get("/services/:namespace/:name", async (c) => {
     past: pastOf(port, [1, 7, 30], subject.name),
     history: latest(port, { subject }),
     pools: c.var.features.actions.poolsFor(namespace, name).sort(compareNames),
+    nodes: port.speakers().map(({ node }) => node),
   };
   return showRegion(c, <ServiceRegion {...props} />, view);
 });

@@ -19,16 +19,18 @@ import { FieldError, RefusalNote } from "./refusal.tsx";
 
 interface FormProps<Request> {
   request: Request;
-  /** The pools to which the Service can move. */
-  pools: readonly string[];
+  /** The pools or nodes to which the Service can move. */
+  choices: readonly string[];
   refusal?: ShownRefusal;
 }
 
-/** Moves a Service to a pool, or pins its address. */
-function ServiceForm({ request, pools, refusal }: FormProps<ServiceRequest>) {
+const fieldIds = { move: "move-pool", pin: "pin-address", prefer: "move-node" } as const;
+
+/** Moves a Service to a pool or a node, or pins its address. */
+function ServiceForm({ request, choices, refusal }: FormProps<ServiceRequest>) {
   const { faults = [] } = refusal ?? {};
   const { value, ...hidden } = request;
-  const id = request.action === "move" ? "move-pool" : "pin-address";
+  const id = fieldIds[request.action];
   const control = {
     id,
     name: "value",
@@ -38,10 +40,10 @@ function ServiceForm({ request, pools, refusal }: FormProps<ServiceRequest>) {
     <form id={`${id}-form`} class="actions" method="post" action="/preview">
       <HiddenFields fields={hidden} />
       <label for={id}>{t(`actions.${request.action}`)}</label>
-      {request.action === "move" ? (
+      {request.action !== "pin" ? (
         <select {...control}>
-          {pools.map((pool) => (
-            <option selected={pool === value}>{pool}</option>
+          {choices.map((choice) => (
+            <option selected={choice === value}>{choice}</option>
           ))}
         </select>
       ) : (
@@ -54,7 +56,7 @@ function ServiceForm({ request, pools, refusal }: FormProps<ServiceRequest>) {
 }
 
 /** One of the short forms again, with its input: after Cancel, or with a refusal. */
-export function AddressFormPage({ request, pools, refusal }: FormProps<AddressRequest>) {
+export function AddressFormPage({ request, choices, refusal }: FormProps<AddressRequest>) {
   const target = targetOfRequest(request);
   const { faults } = refusal ?? {};
   return (
@@ -67,7 +69,7 @@ export function AddressFormPage({ request, pools, refusal }: FormProps<AddressRe
           {"pool" in request ? (
             <ReserveForm {...request} faults={faults} />
           ) : (
-            <ServiceForm request={request} pools={pools} refusal={refusal} />
+            <ServiceForm request={request} choices={choices} refusal={refusal} />
           )}
         </div>
         <p>
@@ -137,24 +139,35 @@ interface ServiceActionsProps {
   service: ServiceDetail;
   /** The pools that can give the Service an address. */
   pools: readonly string[];
+  /** The nodes with a speaker. */
+  nodes: readonly string[];
 }
 
 /** Actions for the address of a Service. Each leads to a preview first. */
-export function ServiceActions({ service, pools }: ServiceActionsProps) {
+export function ServiceActions({ service, pools, nodes }: ServiceActionsProps) {
   const { namespace, name, addresses, asks = {} } = service;
   const target = { kind: "Service", namespace, name } as const;
   if (!may("patch", target)) return null;
   const others = pools.filter((pool) => pool !== service.pool);
+  const announcing = service.announcers.flatMap(({ protocol, node }) => (protocol === "layer2" ? node : []));
+  const otherNodes = announcing.length === 1 ? nodes.filter((node) => !announcing.includes(node)) : [];
   // Only the first address of each family can be requested.
   const families = Map.groupBy(addresses, (address) => address.includes(":"));
   const held = [...families.values()].map(([first]) => first).join(",");
-  const form = (action: "move" | "pin", value: string): Child => (
-    <ServiceForm request={{ action, namespace, service: name, value }} pools={others} />
+  const form = (action: ServiceRequest["action"], value: string, choices: readonly string[] = []): Child => (
+    <ServiceForm request={{ action, namespace, service: name, value }} choices={choices} />
   );
   return (
     <Section name="actions" title={t("actions.title")}>
       <div class="actions">
-        {others.length === 0 ? null : form("move", "")}
+        {others.length === 0 ? null : form("move", "", others)}
+        {otherNodes.length === 0 ? null : form("prefer", "", otherNodes)}
+        {asks.node === undefined ? null : (
+          <ChangeButton
+            change={annotate(target, serviceAnnotations.preferredNode.patch(null))}
+            label={t("actions.unprefer", { node: asks.node })}
+          />
+        )}
         {form("pin", asks.addresses ?? held)}
         {asks.addresses === undefined ? null : (
           <ChangeButton
@@ -166,7 +179,7 @@ export function ServiceActions({ service, pools }: ServiceActionsProps) {
           change={annotate(target, serviceAnnotations.reserve.patch(asks.isReserved ? null : "true"))}
           label={t(asks.isReserved ? "actions.unreserve" : "actions.reserve")}
         />
-        {service.announcers.some(({ protocol }) => protocol === "layer2") ? (
+        {announcing.length > 0 ? (
           <ChangeButton
             change={annotate(target, {
               [serviceAnnotations.announcedAgain.name]: new Date(now()).toISOString(),

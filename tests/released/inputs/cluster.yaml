@@ -127,3 +127,23 @@ metadata:
   annotations:
     metallb.io/address-pool: absent
 spec: { type: LoadBalancer, ports: [{ port: 80 }] }
+---
+# Only one node has its route, so the lack of graceful restart is worth a warning.
+apiVersion: v1
+kind: Service
+metadata:
+  name: single-route
+  annotations:
+    metallb.io/loadBalancerIPs: 203.0.113.9
+spec: { type: LoadBalancer, externalTrafficPolicy: Local, ports: [{ port: 80 }] }
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: { name: single-route, labels: { kubernetes.io/service-name: single-route } }
+addressType: IPv4
+endpoints:
+  - addresses: [10.244.0.200]
+    nodeName: node1
+    conditions: { ready: true }
+    targetRef: { kind: Pod, name: web }
+ports: [{ port: 80 }]
