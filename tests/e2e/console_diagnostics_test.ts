@@ -158,16 +158,9 @@ describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lackin
       return { status: answer.status(), body: await answer.json() };
     };
     expect((await get("/openapi.json")).body.openapi).toBe("3.1.0");
-    await cluster.kubectl(
-      "expose",
-      "deployment/metallb-demo",
-      "--name=nowhere",
-      "--type=LoadBalancer",
-      "--port=80",
-      "--load-balancer-ip=198.51.100.77",
-    );
+    await cluster.kubectl("scale", "deployment/metallb-demo", "--replicas=0");
     const { id } = await eventually("an incident", async () => (await get("/incidents")).body.rows[0]);
-    await cluster.kubectl("delete", "service", "nowhere");
+    await cluster.kubectl("scale", "deployment/metallb-demo", "--replicas=1");
     for (const { path, answer } of operations) {
       if (path === "/shadow") continue;
       const full = path

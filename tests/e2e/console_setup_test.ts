@@ -137,11 +137,14 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await heading("192.168.1.234 works");
   }
 
-  /** The test fails for a range that another host uses. */
+  /** The form warns of a range that another host uses, and its test fails. */
   async function testUsedRange(): Promise<void> {
     await page.goto(`${origin}/setup`);
     await page.getByLabel("Addresses", { exact: true }).fill("192.168.1.245/32");
+    expect(await page.getByText("No host answers.").count()).toBe(0);
+    await page.getByText("Nodes or other hosts use 192.168.1.245.").waitFor();
     await click("Create and test");
+    await click("Create anyway");
     await heading("The address does not work yet");
     await page.screenshot({ path: join(artifacts, "fails.png") });
     expect((await names("services")).join()).not.toContain("metallb-address-test");
@@ -155,7 +158,9 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.getByLabel("Router's address").fill("192.168.1.1");
     await page.getByLabel("Name").fill("bgp-pool");
     await click("Create and test");
-    await heading("Now configure the router");
+    // The sandbox's router has another AS number than the suggested one, until it gets the printed configuration.
+    await heading("The AS numbers of the router and the BGPPeer do not match");
+    await page.getByRole("button", { name: /^Use 64501/ }).waitFor();
     await look("router");
     const file = join(cluster.stateDirectory, "printed.conf");
     writeFileSync(file, await page.locator("[data-router=bird]").textContent());

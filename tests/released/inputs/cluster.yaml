@@ -128,13 +128,23 @@ metadata:
     metallb.io/address-pool: absent
 spec: { type: LoadBalancer, ports: [{ port: 80 }] }
 ---
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata: { name: single-route, namespace: metallb-system }
+spec: { addresses: [203.0.113.99/32], autoAssign: false }
+---
+apiVersion: metallb.io/v1beta1
+kind: BGPAdvertisement
+metadata: { name: single-route, namespace: metallb-system }
+spec: { ipAddressPools: [single-route] }
+---
 # Only one node has its route, so the lack of graceful restart is worth a warning.
 apiVersion: v1
 kind: Service
 metadata:
   name: single-route
   annotations:
-    metallb.io/loadBalancerIPs: 203.0.113.9
+    metallb.io/loadBalancerIPs: 203.0.113.99
 spec: { type: LoadBalancer, externalTrafficPolicy: Local, ports: [{ port: 80 }] }
 ---
 apiVersion: discovery.k8s.io/v1
