@@ -171,7 +171,8 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await eventually(
       "the test passes",
       async () => {
-        await Promise.all([page.waitForEvent("load"), click("Test again")]);
+        await Promise.all([page.waitForResponse(/\/setup\/test\?pool=/), click("Test again")]);
+        await page.locator("form[aria-busy]").waitFor({ state: "detached" });
         return (await page.locator("#verdict").textContent()) === "198.51.100.0 works";
       },
       60_000,
