@@ -9,11 +9,13 @@ import {
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, ServiceAllocations } from "#core/ipam/mod.ts";
+import { rateOf } from "#core/load/mod.ts";
 import {
   forecastOf,
-  fullLinks,
   isAnnouncedElsewhere,
   issuesOf,
+  type LossyCard,
+  lossyCards,
   presumedServices,
   safeModeSummary,
   serviceVerdicts,
@@ -277,12 +279,13 @@ export class ControllerMetrics extends ComponentMetrics {
   }
 
   #fullLinks(state: ClusterState): void {
+    const busyCards = (): LossyCard[] => lossyCards(state).filter((card) => rateOf(card) > 0);
     this.#collected(
       "metallb_controller_full_link_bits_per_second",
       "The traffic of each card that loses packets under load, by direction: received or sent",
       ["node", "interface", "direction"],
       (gauge) => {
-        for (const { node, interface: card, receivedBitsPerSecond, sentBitsPerSecond } of fullLinks(state)) {
+        for (const { node, interface: card, receivedBitsPerSecond, sentBitsPerSecond } of busyCards()) {
           gauge.set({ node, interface: card, direction: "received" }, receivedBitsPerSecond);
           gauge.set({ node, interface: card, direction: "sent" }, sentBitsPerSecond);
         }
@@ -293,7 +296,7 @@ export class ControllerMetrics extends ComponentMetrics {
       "The traffic of the busiest address of each card that loses packets under load",
       ["node", "interface", "ip", "service"],
       (gauge) => {
-        for (const { node, interface: card, busiest } of fullLinks(state)) {
+        for (const { node, interface: card, busiest } of busyCards()) {
           if (!busiest) continue;
           const { address: ip, services, bitsPerSecond } = busiest;
           gauge.set({ node, interface: card, ip, service: services.join(",") }, bitsPerSecond);

@@ -9,7 +9,7 @@
 
 export { closeDuplicate, duplicateSocket, monotonicMs, sendWithoutWaiting } from "./between_threads.ts";
 export { bpfInstructionBytes, runBpf } from "./bpf.ts";
-export { cardBytes } from "./card_bytes.ts";
+export { cardCounters, cardSpeed } from "./card_counters.ts";
 export { clientFilter } from "./client_filter.ts";
 export { deleteFlows } from "./conntrack.ts";
 export { watchCpuLimit } from "./cpu_limit.ts";
@@ -29,6 +29,7 @@ export {
   neighbourEtherTypes,
   neighbourFilter,
   routerFilter,
+  senderFilter,
   unicastNeighbourFilter,
   widenedArpFilter,
 } from "./neighbour_filters.ts";

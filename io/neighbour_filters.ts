@@ -8,7 +8,7 @@ import {
   ndpType,
   nextHeaderIcmpv6,
 } from "#core/l2/mod.ts";
-import { addressToBytes, type Family, type IpAddress } from "#core/net/mod.ts";
+import { addressToBytes, type Family, type IpAddress, type Mac, macToBytes } from "#core/net/mod.ts";
 import { assemble, type BpfStep, bpfPacketType, ofThisInterface, wholePacket } from "./bpf.ts";
 import { memberSteps } from "./bpf_set.ts";
 
@@ -134,6 +134,21 @@ export function unicastNeighbourFilter(
     { label: "filter" },
   ]);
   return Buffer.concat([before, neighbourFilter(interfaceIndex, family, addresses)]);
+}
+
+/** Passes the Ethernet header of every frame of exactly this interface that comes from the MAC address. */
+export function senderFilter(interfaceIndex: number, sender: Mac): Uint8Array {
+  const mac = Buffer.from(macToBytes(sender));
+  return assemble([
+    ...ofThisInterface(interfaceIndex, "drop"),
+    { load: 4, at: arpOffsets.source },
+    { ifEqual: mac.readUInt32BE(0), otherwise: "drop" },
+    { load: 2, at: arpOffsets.source + 4 },
+    { ifEqual: mac.readUInt16BE(4), otherwise: "drop" },
+    { keep: arpOffsets.etherType + 2 },
+    { label: "drop" },
+    { keep: 0 },
+  ]);
 }
 
 /** Passes Router Solicitations and Advertisements of exactly this interface, from this link (RFC 4861 §6.1). */

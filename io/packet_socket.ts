@@ -39,11 +39,11 @@ export class PacketSocket extends Socket {
     interfaceIndex: number,
     etherType: number,
     filter: Uint8Array,
-    { seesSent = false } = {},
+    { seesSent = false, bufferBytes = receiveBufferBytes } = {},
   ) {
     const what = `open a packet socket on ${interfaceName}`;
     const fd = openSocket(AF_PACKET, SOCK_RAW, 0, what, (fd) => {
-      setIntOption(fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
+      setIntOption(fd, SOL_SOCKET, SO_RCVBUF, bufferBytes, what);
       if (etherType === everyEtherType && !seesSent)
         setIntOption(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
       attachFilter(fd, filter);

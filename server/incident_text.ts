@@ -63,10 +63,10 @@ function addressText(addresses: readonly string[], count: number, { t }: Words):
   return addresses.length > 0 ? [t("incident.addresses", { count, names: addresses.join(", ") + more })] : [];
 }
 
-/** The rates and the busiest address of a full link, unless the details of an outage have them. */
+/** The rates and the busiest address of a card that loses packets, unless the details of an outage have them. */
 function loadDetails({ fault, outages }: Incident, words: Words): string[] {
   const why = fault?.why;
-  if (why?.code !== "network.overloaded" || outages.some(({ code }) => code === why.code)) return [];
+  if (!why?.params.details || outages.some(({ code }) => code === why.code)) return [];
   return [words.t("incident.reported", { why: words.cause(why) })];
 }
 

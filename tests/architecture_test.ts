@@ -63,6 +63,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "pod_readiness",
     "delivery",
     "l2",
+    "load",
     "bgp",
     "traffic",
     "cluster",

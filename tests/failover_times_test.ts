@@ -165,16 +165,6 @@ function relations(t: typeof times, intervalMs: number): [reason: string, longer
       t.handoverLimitMs + t.defaultResetDelayMs,
     ],
     ["flap damping must be able to grow", t.dampingMaxMs, 2 * t.dampingFirstMs],
-    [
-      "a verdict of packet loss must outlast the handover and the next node's first verdict",
-      t.lossLastsMs,
-      t.handoverLimitMs + t.firstVerdictLimitMs,
-    ],
-    [
-      "the old node's verdict of packet loss must be able to end while it counts as a recovery",
-      t.oldNodeRecoveryMs,
-      t.lossLastsMs,
-    ],
   ];
 }
 

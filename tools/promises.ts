@@ -72,7 +72,10 @@ export const faultPromises = {
     pods: never,
   },
   "packet-loss": {
-    fault: { en: "A card loses 30% of its packets.", ko: "카드가 패킷의 30%를 잃습니다." },
+    fault: {
+      en: "A card loses 30% of its packets. Only [quiet addresses](overload.md#which-addresses-move) move.",
+      ko: "카드가 패킷의 30%를 잃습니다. [한산한 주소](overload.md#이동하는-주소)만 이동합니다.",
+    },
     layer2: 40,
     handsOver: true,
     bgp: never,

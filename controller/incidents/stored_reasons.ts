@@ -1,26 +1,24 @@
 /*
- * Keeps the reason of a full link readable for 0.8.0, which may write the record during an update or after a rollback. That release
- * replaces a reason whose code it does not know, together with its parameters, but keeps all parameters of a known code. A full link
- * is therefore stored as packet loss, and is recognised by the cause that it quotes.
+ * The stored form of the reason why a card loses packets. The English text of its cause is left out, because a release that does not know
+ * the cause would show its address and rate to every tenant. Release 0.9.0 stored a full link as packet loss with the cause "overload.*".
  */
 import type { IncidentRecord } from "#core/incidents/mod.ts";
 import { causeIn, type Reason, reason, withCause } from "#core/reason/mod.ts";
 
 export function withStoredReasons(record: IncidentRecord): IncidentRecord {
   return withReasons(record, (why) => {
-    if (why.code !== "network.overloaded") return why;
-    // The English text of the cause is left out, because 0.8.0 would show its address and rate to every tenant.
+    if (why.code !== "network.packet-loss") return why;
     const params = Object.entries(why.params).filter(([name]) => !name.endsWith("details"));
-    return reason("network.packet-loss", Object.fromEntries(params));
+    return reason(why.code, Object.fromEntries(params));
   });
 }
 
 export function withRestoredReasons(record: IncidentRecord): IncidentRecord {
-  return withReasons(record, (why) =>
-    why.code === "network.packet-loss" && causeIn(why)
-      ? withDetails(reason("network.overloaded", why.params))
-      : why,
-  );
+  return withReasons(record, (why) => {
+    if (why.code !== "network.packet-loss") return why;
+    const wasFull = causeIn(why)?.code.startsWith("overload.");
+    return withDetails(wasFull ? reason("network.overloaded", why.params) : why);
+  });
 }
 
 function withDetails(why: Reason): Reason {

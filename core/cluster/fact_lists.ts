@@ -6,7 +6,6 @@
  * - A network is a list with its subnet and the node's address, the card's name, and a byte each for the two results and the two
  *   faults. Such a byte is the value's position in its list, counted from 1, or 0 for none. A `loadFault` or a `sparedFault` takes
  *   the place of `fault`, with a number that older releases read as no fault.
- * - A takeover is the other node's name, a byte for the kind of evidence, and a list with the subnet or the address, if it has one.
  * - A name is its length and its UTF-8.
  */
 import { type Reader, Writer } from "#core/bytes/mod.ts";
@@ -21,13 +20,12 @@ import {
   type Prefix,
   parsePrefix,
 } from "#core/net/mod.ts";
-import { evidenceKinds, type Takeover } from "./evidence.ts";
 import { gatewayResults, linkResults, loadFaults, type NetworkState, networkFaults } from "./networks.ts";
 import type { RoutingSession } from "./types.ts";
 
 const familyFlags = { ipv4: 1, ipv6: 2 } as const;
 /** Each room is enough for about a dozen items. */
-const roomFor = { sessions: 200, networks: 350, busyAddresses: 160, takeovers: 200 };
+const roomFor = { sessions: 200, networks: 350, busyAddresses: 160 };
 const firstLoadFault = 64;
 const firstSparedFault = 96;
 
@@ -127,28 +125,13 @@ export function busyAddressList(addresses: readonly string[]): number[] | undefi
   return list[0] === addresses.length ? list : undefined;
 }
 
-export function takeoverList(takeovers: readonly Takeover[], room: number): number[] {
-  const items = takeovers.map(({ from, kind, scope }) => [
-    ...nameBytes(from),
-    evidenceKinds.indexOf(kind),
-    ...prefixList(scope === undefined ? [] : [scope], Infinity),
-  ]);
-  return listOf(items, Math.min(room, roomFor.takeovers));
-}
-
-/** The result is undefined if a prefix is invalid. A kind of evidence that only a newer release knows is left out. */
-export function readTakeovers(reader: Reader): Takeover[] | undefined {
-  const takeovers: Takeover[] = [];
+/** Skips a list of takeovers, which only 0.9.0 sends. Each is a name, a byte, and a list of prefixes. */
+export function skipTakeovers(reader: Reader): void {
   for (let left = reader.u8(); left > 0; left--) {
-    const from = readText(reader);
-    const kind = evidenceKinds[reader.u8()];
-    const prefixes = readPrefixes(reader);
-    if (!prefixes) return undefined;
-    const [prefix] = prefixes;
-    const scope = prefix && (kind === "network" ? formatPrefix(prefix) : formatAddress(prefix.address));
-    if (kind) takeovers.push({ from, kind, scope });
+    readText(reader);
+    reader.u8();
+    readPrefixes(reader);
   }
-  return takeovers;
 }
 
 export function prefixList(texts: readonly string[], room: number): number[] {

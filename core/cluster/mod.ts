@@ -8,10 +8,10 @@ export { egressFault, egressFaultKey, unansweredFlowsMin } from "./egress_faults
 export { alignedEnds, dampedUntilMs, dampingEnds, electionMoments, stableAtMs } from "./election_delays.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "./events.ts";
-export { type FaultEvidence, isSameEvidence, movesAddress, subnetOf, type Takeover } from "./evidence.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { packedEntry, RecentHistory } from "./history_entries.ts";
+export { subnetLeftBy } from "./lossy_cards.ts";
 export { podLosses } from "./lost_pods.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export * from "./networks.ts";
@@ -46,7 +46,6 @@ export {
   ownProtocolLevel,
 } from "./protocol_level.ts";
 export { activeNodes, countsTowardSafetyLimit, isMajority, pastQuorum } from "./quorum.ts";
-export * from "./remedy_limits.ts";
 export {
   listsIn,
   type ReportList,

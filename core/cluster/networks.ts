@@ -22,7 +22,7 @@ export const networkFaults = [
 ] as const;
 export type NetworkFault = (typeof networkFaults)[number];
 
-/** The faults with which a node still serves some clients. A full link can cause them. */
+/** The faults with which a node still serves some clients. */
 export const loadFaults = ["packet-loss", "no-gateway"] as const;
 export type LoadFault = (typeof loadFaults)[number];
 
@@ -31,7 +31,7 @@ export interface NetworkResult {
   readonly gateway: (typeof gatewayResults)[number];
 }
 
-/** How a node works in a subnet that holds a layer 2 pool or a BGP peer. Only speakers know the results from which it has judged that. */
+/** How a node works in a subnet that holds a layer 2 pool, a BGP peer or its own address. Only speakers know the results from which it has judged that. */
 export interface NetworkState extends Partial<NetworkResult> {
   readonly subnet: PrefixText;
   /** The node's card and address in the subnet. Both are absent if it has no address there. */
@@ -41,9 +41,9 @@ export interface NetworkState extends Partial<NetworkResult> {
   readonly fault?: NetworkFault;
   /** A lasting fault while no node is known to do better. It is only reported. */
   readonly sharedFault?: NetworkFault;
-  /** A lasting fault of a busy card, which its traffic may cause. Only quiet addresses leave this node (remedy_limits.ts). */
+  /** Lasting packet loss, which the traffic may cause. Only quiet addresses leave this node (lossy_cards.ts). */
   readonly loadFault?: LoadFault;
-  /** A `fault` that is only reported, because a move would break connections that still work. */
+  /** A `fault` that is only reported, because the subnet has no layer 2 pool, or a move would break connections that still work. */
   readonly sparedFault?: LoadFault;
 }
 
@@ -94,16 +94,11 @@ export function losesPacketsIn(node: WithNetworks | undefined, address: IpAddres
   );
 }
 
-/** Whether one of the node's links is full, according to the last requests of the network check. */
-export function isOverloaded({ facts }: WithNetworks): boolean {
-  return (facts?.networks ?? []).some(
-    ({ link, loadFault }) => loadFault === "packet-loss" && link !== "works",
-  );
-}
-
-/** Whether one of the node's cards is known to lose packets, whether or not that has moved its addresses. */
+/** Whether one of the node's cards is known to lose packets, and still did at the last requests of the network check. */
 export function hasLossyCard({ facts }: WithNetworks): boolean {
-  return (facts?.networks ?? []).some(({ fault, sparedFault }) => (fault ?? sparedFault) === "packet-loss");
+  return (facts?.networks ?? []).some(
+    ({ link, fault, loadFault }) => (fault ?? loadFault) === "packet-loss" && link !== "works",
+  );
 }
 
 interface WithNetworks {

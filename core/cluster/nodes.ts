@@ -10,6 +10,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { areConnectionsKept, lossyNetworksOf } from "./lossy_cards.ts";
 import { faultyNetworksOf } from "./networks.ts";
 import { allSpeakersReach, ownProtocolLevel } from "./protocol_level.ts";
 import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
@@ -30,9 +31,11 @@ export function nodeFacts(
   // The kubelet stops the users' Pods before the speaker, so the traffic must leave when the shutdown is announced.
   const isShutdownCordon = allSpeakersReach(live, "ndpAndShutdown");
   const areChecksUsed = areElectionExtensionsInForce(live);
+  const doQuietLeave = areChecksUsed && areConnectionsKept(live);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
     const faultyNetworks = areChecksUsed ? faultyNetworksOf(speaker.facts?.networks) : [];
+    const lossyNetworks = doQuietLeave && speaker.hasSpeaker ? lossyNetworksOf(speaker.facts) : [];
     const isCordoned = node.isCordoned === true || (isShutdownCordon && isShuttingDown === true);
     return {
       name,
@@ -43,6 +46,7 @@ export function nodeFacts(
       isDraining:
         isDraining(node) || (isCordonDrain && isCordoned && nodeAnnotations.drain.text(node) === undefined),
       ...(faultyNetworks.length > 0 && { faultyNetworks }),
+      ...(lossyNetworks.length > 0 && { lossyNetworks }),
       ...speaker,
     };
   });
@@ -241,6 +245,7 @@ export function nodeChange(
       (previous.isDraining ?? false) === (node.isDraining ?? false) &&
       previous.failsCheck === node.failsCheck &&
       isEqual(previous.faultyNetworks, node.faultyNetworks) &&
+      isEqual(previous.lossyNetworks, node.lossyNetworks) &&
       previous.standIn === node.standIn &&
       sameFacts(previous.facts, node.facts);
     if (!isSame) changed.push(node);

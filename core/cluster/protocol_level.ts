@@ -11,14 +11,14 @@ import type { NodeFacts, SpeakerFacts } from "./types.ts";
 export const protocolLevels = {
   /** Release 0.8.0: a node that does not work in a network comes last for that network's addresses. */
   networks: 0,
-  /** Release 0.9.0: remedy_limits.ts limits the moves that checks can cause. */
-  remedyLimits: 1,
   /** Release 0.9.0: a node that cannot answer NDP comes last for IPv6 addresses, and a node that shuts down counts as cordoned. */
   ndpAndShutdown: 1,
   /** Release 0.10.0: a node that spares connections has no flap damping. */
   sparedConnections: 2,
   /** Release 0.10.0: a Service may name the node that it prefers. */
   preferredNode: 2,
+  /** Release 0.10.0: the quiet addresses leave a lossy card, however many other cards have a fault. */
+  lossyCards: 2,
 } as const;
 
 export const ownProtocolLevel: number = Math.max(...Object.values(protocolLevels));

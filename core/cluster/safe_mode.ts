@@ -34,7 +34,6 @@ export function factsInSafeMode(facts: SpeakerFacts): SpeakerFacts {
     failsCheck: undefined,
     failingAddresses: [],
     networks: [],
-    takeovers: [],
     busyAddresses: undefined,
     standsInFor: undefined,
     isCheckStopped: true,

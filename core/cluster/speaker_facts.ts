@@ -1,6 +1,7 @@
 /** Encodes and decodes the facts that a speaker tells the other speakers about itself, such as its interfaces and features. */
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import {
+  familyBits,
   formatAddress,
   formatPrefix,
   type Mac,
@@ -18,9 +19,8 @@ import {
   readPrefix,
   readPrefixes,
   readSessions,
-  readTakeovers,
   sessionList,
-  takeoverList,
+  skipTakeovers,
 } from "./fact_lists.ts";
 import { capabilityFlags, ownProtocolLevel, protocolLevels } from "./protocol_level.ts";
 import type { SpeakerFacts, UsableInterface } from "./types.ts";
@@ -34,14 +34,14 @@ import type { SpeakerFacts, UsableInterface } from "./types.ts";
  *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - --+-------+
  *
  * - An interface is the length and the UTF-8 of its name, the count of its prefixes, and the prefixes.
- * - fact_lists.ts describes prefixes, sessions, networks and takeovers.
+ * - fact_lists.ts describes prefixes, sessions and networks.
  * - A MAC has 6 bytes.
  * - `standsInFor` names the node for which this speaker answers ARP and NDP while that node's speaker restarts. It is a length
  *   and UTF-8, and is present only if its flag is set.
  * - `failingAddresses` is a count and that many prefixes of full length.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
- * `sessions`, `networks`, `busyAddresses` and `takeovers`. Last come a byte with the `level`, one bit for each interface that
+ * `sessions`, `networks` and `busyAddresses`. Last come a byte with the `level`, one bit for each interface that
  * lacks NDP, from the lowest bit of each byte, and a closing byte of flags. Each release ignores what later ones append.
  */
 const version = 1;
@@ -81,8 +81,6 @@ const nameBytesMax = 15;
 /** The head, the second byte of flags, and the counts of the four lists that get the room that is left. */
 const fixedBytes = 14;
 const macBytes = 6;
-/** The last lists leave room for the fixed fields, for the bits of 255 interfaces, and for the longest name of a node in `standsInFor`. */
-const lastListsBytesMax = 691;
 
 /**
  * Why decoding failed. "version" is an unknown format, "short" a message that ends too early, and "name" and "prefix" an invalid
@@ -157,7 +155,7 @@ function fitInterfaces(
 
 /** Encodes the third byte of flags and what follows it. */
 function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): number[] {
-  const { sessions, networks = [], busyAddresses, takeovers = [], level = ownProtocolLevel } = facts;
+  const { sessions, networks = [], busyAddresses, level = ownProtocolLevel } = facts;
   let flags = bitsOf(tailFlagBits, facts);
   const lists: number[] = [];
   const add = (name: keyof typeof listFlag, list: readonly number[] | undefined): void => {
@@ -168,7 +166,6 @@ function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): num
   add("sessions", sessions && sessionList(sessions));
   add("networks", networkList(networks));
   add("busyAddresses", busyAddresses && busyAddressList(busyAddresses));
-  add("takeovers", takeoverList(takeovers, lastListsBytesMax - lists.length));
   return [
     flags,
     ...lists,
@@ -236,8 +233,7 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   if (tailFlags & listFlag.networks && !networks) return "prefix";
   const busy = tailFlags & listFlag.busyAddresses ? readPrefixes(reader) : undefined;
   if (tailFlags & listFlag.busyAddresses && !busy) return "prefix";
-  const takeovers = tailFlags & listFlag.takeovers ? readTakeovers(reader) : undefined;
-  if (tailFlags & listFlag.takeovers && !takeovers) return "prefix";
+  if (tailFlags & listFlag.takeovers) skipTakeovers(reader);
   const hasLevel = reader.remaining > 0;
   // Release 0.8.0 ends the message before the level, and earlier releases also lack the networks.
   const level = hasLevel ? reader.u8() : protocolLevels.networks - (networks ? 0 : 1);
@@ -259,8 +255,11 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     ...flagsIn(closingFlagBits, closingFlags),
     ...(sessions && { sessions }),
     ...(networks && { networks }),
-    ...(busy && { busyAddresses: busy.map(addressOf) }),
-    ...(takeovers && { takeovers }),
+    ...(busy && {
+      busyAddresses: busy.map((each) =>
+        each.length < familyBits(each.address.family) ? formatPrefix(each) : addressOf(each),
+      ),
+    }),
     ...(last.hasNetAdmin && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
     ...(standsInFor && { standsInFor }),

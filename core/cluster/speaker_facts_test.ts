@@ -19,7 +19,6 @@ const facts: SpeakerFacts = {
   level: 1,
   failingAddresses: [],
   networks: [],
-  takeovers: [],
 };
 
 describe("SpeakerFacts as bytes", () => {
@@ -28,7 +27,7 @@ describe("SpeakerFacts as bytes", () => {
     const head = "018e6553f100000202";
     const eth0 = "0465746830020418c0a801" + "0640fd00000100000000";
     const eth1 = "046574683100";
-    const emptyLists = "0000800000900000";
+    const emptyLists = "00008000001000";
     expect(Buffer.from(bytes).toString("hex")).toBe(`${head}${eth0}${eth1}${emptyLists}010000`);
   });
 
@@ -117,7 +116,6 @@ describe("SpeakerFacts as bytes", () => {
         else if (decoded.level >= 0)
           expect(decodeSpeakerFacts(encodeSpeakerFacts(decoded))).toEqual({
             networks: [],
-            takeovers: [],
             ...decoded,
           });
       }),
@@ -200,10 +198,10 @@ describe("SpeakerFacts as bytes", () => {
 });
 
 test.each([
-  // 20 bytes of fixed fields and empty lists, 6 for eth0, and 5 for each prefix.
+  // 19 bytes of fixed fields and empty lists, 6 for eth0, and 5 for each prefix.
   [193, { isTruncated: false, macs: ["02:00:00:00:00:01"] }],
-  [194, { isTruncated: false }],
-  [195, { isTruncated: true }],
+  [195, { isTruncated: false }],
+  [196, { isTruncated: true }],
 ])("of 1,000 bytes, %d prefixes leave %j", (count, expected) => {
   const eth0 = (length: number) => [
     { name: "eth0", connected: Array<Prefix>(length).fill(prefix("10.0.0.0/24")) },
@@ -215,7 +213,7 @@ test.each([
   });
   expect(decodeSpeakerFacts(bytes)).toEqual({
     ...facts,
-    interfaces: eth0(Math.min(count, 194)),
+    interfaces: eth0(Math.min(count, 195)),
     ...expected,
   } as SpeakerFacts);
 });
@@ -238,19 +236,22 @@ describe("the facts about load", () => {
       loadFault: "packet-loss",
     },
   ];
-  const takeovers = [
-    { from: "node2", kind: "network", scope: "fd00:1::/64" },
-    { from: "node2", kind: "node-check" },
-    { from: "node3", kind: "address-check", scope: "192.168.1.200" },
-  ];
 
-  test.each([[[]], [["192.168.1.200", "fd00:1::200"]]])(
+  test.each([[[]], [["192.168.1.200", "fd00:1::200", "192.168.2.0/24"]]])(
     "come back as they went, with the busy addresses %p",
     (busyAddresses) => {
-      const one = { ...facts, networks, busyAddresses, takeovers };
+      const one = { ...facts, networks, busyAddresses };
       expect(decodeSpeakerFacts(encodeSpeakerFacts(one))).toEqual(one);
     },
   );
+
+  test("of 0.9.0 are read beyond its list of takeovers", () => {
+    const bytes = Buffer.from(encodeSpeakerFacts(facts)).toString("hex");
+    const takeover = `05${Buffer.from("node2").toString("hex")}00010418c0a801`;
+    const former = Buffer.from(bytes.replace(/1000010000$/, `900001${takeover}010000`), "hex");
+    expect(former.length).toBeGreaterThan(bytes.length / 2);
+    expect(decodeSpeakerFacts(former)).toEqual(facts);
+  });
 
   test("list no busy address unless all fit, so that none counts as quiet", () => {
     const busyAddresses = Array.from({ length: 27 }, (_, at) => `192.168.1.${at}`);
@@ -270,7 +271,6 @@ describe("the facts about load", () => {
       sessions: many({ peer: "p", router: 1, families: [] }),
       networks: many(networks[0]),
       busyAddresses: many("192.168.1.200").slice(0, 26),
-      takeovers: many(takeovers[1]),
     };
     expect(decodeSpeakerFacts(encodeSpeakerFacts(one))).toMatchObject({
       standsInFor: one.standsInFor,

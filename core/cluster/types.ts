@@ -8,7 +8,6 @@
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Family, Mac, Prefix, PrefixText } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import type { Takeover } from "./evidence.ts";
 import type { FaultyNetwork, NetworkState } from "./networks.ts";
 
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
@@ -60,12 +59,8 @@ export interface NodeFacts {
   readonly failingAddresses?: ReadonlySet<string>;
   /** The networks in which the node does not work. The list is never empty. */
   readonly faultyNetworks?: readonly FaultyNetwork[];
-  /** The networks in which the node's quiet addresses leave it. Only `withinLimits` sets this field and the next two. */
-  readonly overloadedNetworks?: readonly OverloadedNetwork[];
-  /** The networks in which the node keeps its quiet addresses despite a full link, because half of the nodes are excluded already. */
-  readonly overloadsBeyondHalf?: readonly OverloadedNetwork[];
-  /** The node to which a fault of this one has followed its addresses. */
-  readonly faultMovedTo?: string;
+  /** The networks in which the node's quiet addresses leave it (lossy_cards.ts). The list is never empty. */
+  readonly lossyNetworks?: readonly LossyNetwork[];
   /** The node that answers on behalf of this one while its speaker restarts. This node then counts as having a speaker. */
   readonly standIn?: string;
 }
@@ -78,10 +73,10 @@ export interface UsableInterface {
   readonly lacksNdp?: true;
 }
 
-/** A subnet in which a node's link is full, with the addresses that fill it. */
-export interface OverloadedNetwork {
+/** A subnet in which a node loses packets, with the addresses that stay on it. */
+export interface LossyNetwork {
   readonly subnet: PrefixText;
-  readonly busyAddresses: readonly string[];
+  readonly busy: readonly Prefix[];
 }
 
 /**
@@ -114,9 +109,7 @@ export interface SpeakerFacts {
   readonly failingAddresses?: readonly string[];
   /** How the node works in the subnets of the layer 2 pools. */
   readonly networks?: readonly NetworkState[];
-  /** The moves to this node that may yet turn out not to help. */
-  readonly takeovers?: readonly Takeover[];
-  /** The addresses that carry the load of a network with a `loadFault`. While this field is absent, no address leaves. */
+  /** The addresses or whole subnets that stay on the node despite a `loadFault`. While this field is absent, all stay. */
   readonly busyAddresses?: readonly string[];
   /** One of the speaker's BGP sessions is established. */
   readonly isRouting?: true;

@@ -236,14 +236,14 @@ test("the fault of a network card is an incident, although no Service was down",
 test("a full link is one incident, with a partial outage for as long as it lasts", () => {
   const site = new Site().pods("web", ["node3"]).pass(20);
   const withLoad = (bitsPerSecond?: number) => {
-    const rates = { receivedBitsPerSecond: bitsPerSecond, sentBitsPerSecond: 0 };
+    const rates = { receivedBitsPerSecond: bitsPerSecond, sentBitsPerSecond: 0, speedBitsPerSecond: 1e8 };
     const addresses = [{ address: "192.0.2.0", bitsPerSecond }];
     site.reports.node1.overloads = bitsPerSecond && [{ interface: "eth0", subnets: [], ...rates, addresses }];
     return site.pass(120).incidents();
   };
   const startedAt = site.now + 1_000;
   withLoad(9e7);
-  withLoad(6e7);
+  withLoad(8e7);
   const span = { startedAt, endedAt: startedAt + 240_000 };
   const params = { interface: "eth0", "cause.busiestAddress": "192.0.2.0", "cause.rate": "90 Mbit/s" };
   expect(withLoad()).toMatchObject([

@@ -22,7 +22,7 @@ const noticedAfterMs: Readonly<Record<string, readonly [least: number, most: num
   "network.no-carrier": [0, 2_000],
   "network.unreachable": [5_000, 15_000],
   "network.no-gateway": [5_000, 15_000, true],
-  "network.packet-loss": [5_000, 40_000, true],
+  "network.packet-loss": [5_000, 60_000, true],
   "network.overloaded": [5_000, 60_000, true],
   "delivery.failed": [0, 4_000],
 };

@@ -6,7 +6,8 @@
  * only if all are silent, and lossy only if all lose requests. For example, if node1 loses 30% of its packets, it sees loss with
  * node2 and with the gateway. node2 sees loss only with node1, and its link works.
  *
- * A full link loses requests too, and may lose nine of ten. The result therefore says whether the card was busy at the time.
+ * A flooded link may lose nine of ten requests, so that a neighbour seems silent for seconds. A silent link or gateway moves every
+ * address, and so needs more evidence where there is a sign of a flood. Traffic alone is no such sign, because every card has some.
  */
 import type { NetworkResult } from "#core/cluster/mod.ts";
 import type { CardLoad } from "#core/load/mod.ts";
@@ -17,39 +18,58 @@ const silentAfter = 4;
 const remembered = 32;
 const recent = 12;
 /**
- * A link is lossy if each neighbour has a number of gaps, and all have a number on average. A gap is a series of lost requests, so
- * that one short outage does not count as loss. A loss of 30% causes about seven gaps, and one of 2% fewer than one. A link that
- * TCP fills loses only about a tenth of the requests, so fewer gaps are enough on a busy card.
+ * A link is lossy if each neighbour has a gap, and all have this number on average. A gap is a series of lost requests, so that one
+ * short outage does not count as loss. A loss of 30% causes about seven gaps, a link that TCP fills three, and a loss of 2% fewer than one.
  */
-const gapsOfLoss = { quiet: { each: 2, average: 3 }, busy: { each: 1, average: 2 } };
+const gapsOfLoss = 2;
+/** If the gateway loses the same share as another node, that node answers this often before it in one of 65,000 cases. */
+const answersBeforeGateway = 16;
+/** Other frames of the gateway excuse this many lost requests in a row. A loss of 90% reaches that in one of a million cases. */
+const excusedLossesMax = 128;
 
-/** A result with the traffic of the card, which only the node itself knows. */
+/** A result with the state of the card, which only the node itself knows. */
 export interface LinkResult extends NetworkResult {
-  /** Whether the card is busy, or was when it lost most of the requests. */
-  readonly isUnderLoad?: true;
-  /** Whether a quiet, lossy link has lost none of the recent requests. It may only have a lucky streak. */
+  /** Whether a lossy link has lost none of the recent requests. It may only have a lucky streak. */
   readonly hasStoppedLosing?: true;
-  /** The card's traffic, if it is busy. It follows only large changes. */
+  /** The card's traffic, unless it is quiet. It follows only large changes. */
   readonly load?: CardLoad;
+  /** What a lossy card reports about itself: its speed, and whether its error counters rise. */
+  readonly speedBitsPerSecond?: number;
+  readonly hasErrors?: true;
 }
+
+/** The card's traffic. It has "risen" if it is much higher than at the last answer, as it is when a flood begins. */
+export type Traffic = "quiet" | "busy" | "risen";
 
 /** A host that the check asks, with the outcomes of its last requests. */
 export class Neighbour {
   /** Whether each request was answered, the oldest first. */
   readonly #outcomes: boolean[] = [];
-  /** Whether the card was busy at each of those requests. */
-  readonly #wasBusy: boolean[] = [];
+  lostInARow = 0;
+  /** The value of `lostInARow` when another frame of this neighbour last arrived. */
+  #heardAt = -Infinity;
 
   constructor(readonly isGateway: boolean) {}
 
-  asked(isBusy = false): void {
+  asked(): void {
     if (this.#outcomes.push(false) > remembered) this.#outcomes.shift();
-    if (this.#wasBusy.push(isBusy) > remembered) this.#wasBusy.shift();
+    this.lostInARow++;
   }
 
   /** A late answer counts too, until the next request. */
   answered(): void {
     if (this.#outcomes.length > 0) this.#outcomes[this.#outcomes.length - 1] = true;
+    this.lostInARow = 0;
+    this.#heardAt = -Infinity;
+  }
+
+  /** Notes a frame from this neighbour's MAC address that is no answer. */
+  heard(): void {
+    this.#heardAt = this.lostInARow;
+  }
+
+  get isHeard(): boolean {
+    return this.lostInARow < Math.min(this.#heardAt + silentAfter, excusedLossesMax);
   }
 
   get answers(): boolean {
@@ -57,20 +77,19 @@ export class Neighbour {
   }
 
   get isSilent(): boolean {
-    return !this.answers && this.#outcomes.length >= silentAfter;
+    return this.lostInARow >= silentAfter;
   }
 
   get hasAnswered(): boolean {
     return this.#outcomes.includes(true);
   }
 
-  /** Whether the card was busy, for each lost request. */
-  get losses(): boolean[] {
-    return this.#wasBusy.filter((_, at) => !this.#outcomes[at]);
-  }
-
   get gaps(): number {
     return this.#outcomes.filter((isAnswered, at) => !isAnswered && this.#outcomes[at - 1] !== false).length;
+  }
+
+  answersAmong(lastCount: number): number {
+    return this.#outcomes.slice(-lastCount).filter(Boolean).length;
   }
 
   hasLost(lastCount: number): boolean {
@@ -88,28 +107,15 @@ export class Neighbour {
 }
 
 /** Judges a link when the last request has had time for its answer. */
-export function judgeLink(neighbours: readonly Neighbour[], before: LinkResult, isBusy = false): LinkResult {
-  const link = linkResult(neighbours, before, isBusy);
-  const gateway = gatewayResult(neighbours.filter(({ isGateway }) => isGateway));
-  // A link is still judged by its losses for some time after the load has ended.
-  const losses =
-    link === "lossy" || link === "doubtful"
-      ? neighbours.filter(({ answers }) => answers).flatMap((each) => each.losses)
-      : [];
-  // New neighbours have no losses, but must answer for a while before a lossy link works again.
-  const wasUnderLoad =
-    link === "lossy" && losses.length === 0
-      ? before.isUnderLoad
-      : 2 * losses.filter(Boolean).length > losses.length;
-  const isUnderLoad = isBusy || wasUnderLoad;
-  const hasStoppedLosing =
-    link === "lossy" && !isUnderLoad && !isLosing(neighbours.filter(({ hasAnswered }) => hasAnswered));
-  return {
-    link,
-    gateway,
-    ...(isUnderLoad && { isUnderLoad }),
-    ...(hasStoppedLosing && { hasStoppedLosing }),
-  };
+export function judgeLink(
+  neighbours: readonly Neighbour[],
+  before: LinkResult,
+  traffic: Traffic,
+): LinkResult {
+  const link = linkResult(neighbours, before, traffic);
+  const gateway = gatewayResult(neighbours, link);
+  const hasStoppedLosing = link === "lossy" && !isLosing(neighbours.filter(({ hasAnswered }) => hasAnswered));
+  return { link, gateway, ...(hasStoppedLosing && { hasStoppedLosing }) };
 }
 
 /** Whether one of the link's recent requests was lost. The neighbours are asked in turn. */
@@ -120,29 +126,47 @@ function isLosing(neighbours: readonly Neighbour[]): boolean {
 function linkResult(
   neighbours: readonly Neighbour[],
   before: NetworkResult,
-  isBusy: boolean,
+  traffic: Traffic,
 ): NetworkResult["link"] {
-  // A flooded link often loses four requests in a row, so an older answer counts too.
-  const countsOlderAnswers = isBusy && before.link !== "unreachable";
-  const answering = neighbours.filter(({ answers, hasAnswered }) =>
-    countsOlderAnswers ? hasAnswered : answers,
-  );
+  const counted = before.link === "unreachable" ? silentAfter : countedRequests(neighbours, before, traffic);
+  const answering = neighbours.filter((neighbour) => neighbour.answersAmong(counted) > 0);
   if (answering.length === 0)
     return neighbours.length > 0 && neighbours.every(({ isSilent }) => isSilent) ? "unreachable" : "untested";
   // A lossy link has lucky streaks, so it needs more evidence than another.
   if (before.link === "lossy") return answering.some(({ isFlawless }) => isFlawless) ? "works" : "lossy";
   const gaps = answering.map((neighbour) => neighbour.gaps);
   const total = gaps.reduce((sum, each) => sum + each);
-  const needed = isBusy ? gapsOfLoss.busy : gapsOfLoss.quiet;
-  const hasManyGaps = Math.min(...gaps) >= needed.each && total >= needed.average * gaps.length;
-  // With so little loss, one of the neighbours has usually answered all recent requests.
-  if (isBusy && hasManyGaps) return "lossy";
-  if (answering.some((neighbour) => !neighbour.hasLost(recent))) return "works";
-  return hasManyGaps ? "lossy" : "doubtful";
+  if (Math.min(...gaps) > 0 && total >= gapsOfLoss * gaps.length) return "lossy";
+  return answering.some((neighbour) => !neighbour.hasLost(recent)) ? "works" : "doubtful";
 }
 
-function gatewayResult(gateways: readonly Neighbour[]): NetworkResult["gateway"] {
+/**
+ * Returns how many requests to each neighbour must be lost before the link is unreachable. A fault that cuts the link off lets no answer
+ * through after the first loss, and raises the traffic only by chance.
+ */
+function countedRequests(
+  neighbours: readonly Neighbour[],
+  { link }: NetworkResult,
+  traffic: Traffic,
+): number {
+  if (traffic === "quiet") return silentAfter;
+  const isAnsweredBetweenLosses = neighbours.some(({ gaps, lostInARow }) => gaps > Math.sign(lostInARow));
+  const mayBeFlooded = isAnsweredBetweenLosses && neighbours.every((each) => each.hasLost(recent));
+  if (link === "lossy" || mayBeFlooded) return remembered;
+  return traffic === "risen" ? recent : silentAfter;
+}
+
+function gatewayResult(
+  neighbours: readonly Neighbour[],
+  link: NetworkResult["link"],
+): NetworkResult["gateway"] {
+  const gateways = neighbours.filter(({ isGateway }) => isGateway);
   if (gateways.length === 0) return "none";
   if (gateways.some(({ answers }) => answers)) return "answers";
-  return gateways.every(({ isSilent }) => isSilent) ? "silent" : "untested";
+  if (link === "unreachable") return "silent";
+  const nodes = neighbours.filter(({ isGateway, hasAnswered }) => !isGateway && hasAnswered);
+  // The link's own loss must not explain the silence.
+  const isOutdone = ({ lostInARow }: Neighbour): boolean =>
+    nodes.some((node) => !node.hasLost(recent) || node.answersAmong(lostInARow) >= answersBeforeGateway);
+  return gateways.every((each) => each.isSilent && !each.isHeard && isOutdone(each)) ? "silent" : "untested";
 }

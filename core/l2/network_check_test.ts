@@ -14,10 +14,11 @@ function neighbour(history: string, isGateway = false): Neighbour {
 const good = "+".repeat(32);
 const lossy = "++-".repeat(10);
 const lost = `${good}----`;
-const linkOf = (histories: string[], link = "works") =>
+const linkOf = (histories: string[], link = "works", traffic = "quiet") =>
   judgeLink(
     histories.map((history) => neighbour(history)),
     { link, gateway: "none" },
+    traffic,
   ).link;
 
 test.each([
@@ -46,41 +47,48 @@ test.each([
   expect(judgeLink(neighbours, { link: "works", gateway: "answers" })).toEqual({ link: "works", gateway });
 });
 
-/** A neighbour that was asked while the card was busy, and then while it was quiet. */
-function underLoad(busy: string, quiet = ""): Neighbour {
-  const made = new Neighbour(false);
-  for (const [at, outcome] of [...busy, ...quiet].entries()) {
-    made.asked(at < busy.length);
-    if (outcome === "+") made.answered();
-  }
-  return made;
-}
-
-test("a flooded link is lossy, and is unreachable only if no request is answered", () => {
-  const resultOf = (history: string, link: string) => judgeLink([underLoad(history)], { link }, true).link;
-  expect(resultOf("---+-------+---+--------", "works")).toBe("lossy");
-  expect(resultOf("-".repeat(32), "lossy")).toBe("unreachable");
-  expect(resultOf("+++++--------", "unreachable")).toBe("unreachable");
+test("a link that TCP fills loses little, and is lossy too", () => {
+  expect(linkOf([`${"+".repeat(14)}-+++++++++-+++++++`])).toBe("lossy");
 });
 
-test("losses belong to a load that has ended, until most of them have happened without it", () => {
-  const isUnderLoad = (quiet: string) => judgeLink([underLoad(lossy, quiet)], { link: "lossy" }).isUnderLoad;
-  expect(isUnderLoad("+".repeat(20))).toBe(true);
-  expect(isUnderLoad("++-+++")).toBe(true);
-  expect(isUnderLoad("++-".repeat(6))).toBeUndefined();
+test("ordinary traffic does not delay the verdict about a link that is cut off", () => {
+  expect(linkOf([lost, lost], "doubtful", "busy")).toBe("unreachable");
+  expect(linkOf([`-${"+".repeat(20)}----`, lost], "doubtful", "quiet")).toBe("unreachable");
 });
 
-test("a busy card needs fewer gaps, because a link that TCP fills loses little", () => {
-  const history = `${"+".repeat(14)}-+++++++++-+++++++`;
-  expect(judgeLink([underLoad(history)], { link: "works" }, true).link).toBe("lossy");
-  expect(judgeLink([underLoad("", history)], { link: "works" }).link).toBe("doubtful");
-  expect(judgeLink([underLoad(`+-+++-${"+".repeat(20)}`)], { link: "works" }, true).link).toBe("lossy");
+test.each([
+  ["the traffic has risen since the last answer", [lost, lost], "risen"],
+  ["an answer has come between the losses", [`${good}---+----`, lost], "busy"],
+])("a silent link may be flooded if %s", (_, histories, traffic) => {
+  expect(linkOf(histories, "doubtful", traffic)).toBe("doubtful");
 });
 
-test("the losses of a load do not become a fault when other neighbours are asked", () => {
-  const before = { link: "lossy", isUnderLoad: true };
-  expect(judgeLink([underLoad("", "++++")], before)).toMatchObject(before);
-  expect(judgeLink([underLoad("", "++++")], { link: "lossy" }).isUnderLoad).toBeUndefined();
+test("a flooded link is unreachable only if no request is answered", () => {
+  expect(linkOf(["---+-------+---+--------"], "lossy", "busy")).toBe("lossy");
+  expect(linkOf(["-".repeat(32)], "lossy", "busy")).toBe("unreachable");
+  expect(linkOf(["+++++--------"], "unreachable", "busy")).toBe("unreachable");
+});
+
+const gatewayOf = (node: Neighbour, gateway: Neighbour, link = "works") =>
+  judgeLink([node, gateway], { link, gateway: "answers" }, "busy").gateway;
+
+test("on a lossy link, the gateway is silent only after another node has answered often", () => {
+  const after = (count: number) =>
+    gatewayOf(neighbour(lossy), neighbour(good + "-".repeat(count), true), "lossy");
+  expect([after(4), after(21), after(24)]).toEqual(["untested", "untested", "silent"]);
+});
+
+test("a gateway is not silent while its other frames arrive, unless it never answers", () => {
+  const gateway = neighbour(lost, true);
+  const after = (requests: number, isHeard: boolean) => {
+    for (let count = 0; count < requests; count++) {
+      gateway.asked();
+      if (isHeard) gateway.heard();
+    }
+    return gatewayOf(neighbour(good), gateway);
+  };
+  expect([after(50, true), after(3, false), after(1, false)]).toEqual(["untested", "untested", "silent"]);
+  expect([after(1, true), after(100, true)]).toEqual(["untested", "silent"]);
 });
 
 test.each([

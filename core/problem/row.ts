@@ -41,7 +41,6 @@ export const problemKinds = [
   "restart-needed",
   "network-fault",
   "link-full",
-  "addresses-stay",
   "safe-mode",
   "safe-mode-incomplete",
   "safe-mode-unavailable",

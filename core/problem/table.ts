@@ -10,7 +10,6 @@ import { networkRows } from "./rows/networks.ts";
 import { nodeRows } from "./rows/nodes.ts";
 import { ownPodRows } from "./rows/own_pods.ts";
 import { poolRows } from "./rows/pools.ts";
-import { remedyLimitRows } from "./rows/remedy_limits.ts";
 import { returnPathRows } from "./rows/return_paths.ts";
 import { rolloutRows } from "./rows/rollout.ts";
 import { safeModeRows } from "./rows/safe_mode.ts";
@@ -25,7 +24,6 @@ const rows = {
   ...bugRows,
   ...nodeRows,
   ...networkRows,
-  ...remedyLimitRows,
   ...safetyLimitRows,
   ...serviceRows,
   ...endpointRows,

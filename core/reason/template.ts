@@ -9,7 +9,8 @@ const isoTime = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/;
 const timeParameters: ReadonlySet<string> = new Set(["until"]);
 
 /**
- * Replaces each `{name}` in a text by its value. A placeholder without a value stays, so that the mistake is visible.
+ * Replaces each `{name}` in a text by its value. A placeholder without a value stays, so that the mistake is visible. Only a last
+ * sentence of details is left out, because a stored reason may be older than its details.
  *
  * A name often says what it names. The noun before such a value is left out: `node {node}` becomes "node3" for the node
  * node3, and "node alpha" for the node alpha.
@@ -17,7 +18,8 @@ const timeParameters: ReadonlySet<string> = new Set(["until"]);
  * A command with placeholders stands between backticks. Its values are quoted for a shell, and the backticks are left out.
  */
 export function fillTemplate(template: string, values: Values): string {
-  const parts = template.split("`");
+  const text = values.details === undefined ? template.replace(/\. \{details\}$/, "") : template;
+  const parts = text.split("`");
   return parts.map((part, index) => (index % 2 === 0 ? fillProse : fillCommand)(part, values)).join("");
 }
 

@@ -35,6 +35,7 @@ export {
 } from "./findings.ts";
 export { forecastOf, isStillExposed, servicesOnOneNode } from "./forecast/forecast.ts";
 export { layer2Page } from "./layer2.ts";
+export { type LossyCard, lossyCards } from "./lossy_cards.ts";
 export { selectorText, servicesWithoutEndpoints } from "./missing_pods.ts";
 export { isOnOtherCard } from "./network_faults.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
@@ -42,7 +43,6 @@ export { clusterTraffic } from "./node_traffic.ts";
 export { clusterOf } from "./nodes.ts";
 export { storedObject } from "./objects.ts";
 export { offNodes } from "./off_nodes.ts";
-export { fullLinks } from "./overloads.ts";
 export { contactOf, overview } from "./overview.ts";
 export { type Owner, ownerOf } from "./owner.ts";
 export { pageOf } from "./pages.ts";
@@ -55,7 +55,7 @@ export { detectedProblems } from "./problems/explained.ts";
 export { bugsConcerning } from "./problems/of_bugs.ts";
 export { isAnnouncedElsewhere, presumedServices } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
-export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
+export { droppedBy, isProbed, proofOfAddress, reportedProofs, whyUnchecked } from "./proofs.ts";
 export { defaultHoldSeconds } from "./router_timeouts.ts";
 export { acceptedRoutes } from "./routing.ts";
 export { safeModeSummary } from "./safe_mode.ts";
@@ -72,6 +72,7 @@ export type * from "./shapes/prediction.ts";
 export { nodeEvents } from "./shapes/prediction.ts";
 export { sharedMacs } from "./shared_macs.ts";
 export {
+  downNodes,
   hasWorked,
   membership,
   namedNodes,

@@ -1,6 +1,5 @@
 /** The network faults that users are told about. The problems, the list of speakers and the map all read them here. */
 import {
-  type ClusterState,
   compareNames,
   computed,
   type FaultyNetwork,
@@ -12,8 +11,8 @@ import {
 } from "#core/cluster/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
+import { lossyCards, whyLossy } from "./lossy_cards.ts";
 import { clusterOf } from "./nodes.ts";
-import { cardKey, fullLinks, whyFull } from "./overloads.ts";
 import type { SpeakerRow } from "./shapes/speakers.ts";
 
 type OnNode<Network> = Network & { readonly node: string };
@@ -22,27 +21,22 @@ const networks = computed((state) =>
   clusterOf(state)
     .nodes.toSorted((a, b) => compareNames(a.name, b.name))
     .flatMap(({ name: node, facts }) => (facts?.networks ?? []).map((network) => ({ ...network, node })))
-    .filter(
-      ({ fault, sharedFault, loadFault, sparedFault }) => fault || sharedFault || loadFault || sparedFault,
-    ),
+    .filter(({ fault, sharedFault, sparedFault }) => fault || sharedFault || sparedFault),
 );
 
 type CardFault = OnNode<FaultyNetwork> & { readonly fault: Exclude<FaultyNetwork["fault"], "not-connected"> };
 
-/** The faults that are known to be the node's own. */
+/** The faults that are known to be the node's own, apart from the packet loss that lossy_cards.ts describes. */
 export const cardFaults: OfState<CardFault[]> = computed((state) =>
   networks(state).flatMap((network) => {
-    const fault = ownFaultOf(state, network);
+    const fault = ownFaultOf(network);
     return fault && fault !== "not-connected" ? { ...network, fault } : [];
   }),
 );
 
-function ownFaultOf(state: ClusterState, network: OnNode<NetworkState>): NetworkState["fault"] {
-  // A missing carrier needs no comparison with other nodes.
-  if (network.sharedFault === "no-carrier") return network.sharedFault;
-  // The packet loss of a busy card is reported as a full link, which also explains a silent gateway.
-  if (network.loadFault !== "no-gateway") return network.fault ?? network.sparedFault;
-  return fullLinks(state).some((link) => cardKey(link) === cardKey(network)) ? undefined : network.loadFault;
+/** A missing carrier needs no comparison with other nodes. */
+function ownFaultOf({ fault, sharedFault, sparedFault }: NetworkState): NetworkState["fault"] {
+  return sharedFault === "no-carrier" ? sharedFault : (fault ?? sparedFault);
 }
 
 /** The faults that may be those of the switch or the gateway, because no node is known to do better. */
@@ -56,7 +50,7 @@ export const networkFaultsByNode: OfState<ReadonlyMap<string, SpeakerRow["networ
     const found = new Map<string, SpeakerRow["networkFault"]>();
     for (const fault of cardFaults(state))
       found.getOrInsert(fault.node, { why: whyNetworkFails(fault.node, fault) });
-    for (const link of fullLinks(state)) found.getOrInsert(link.node, { why: whyFull(state, link) });
+    for (const card of lossyCards(state)) found.getOrInsert(card.node, { why: whyLossy(state, card) });
     for (const [node, verdict] of state.nodeVerdicts)
       if (verdict.state === "isolated") found.getOrInsert(node, { why: reason("ring.cut-off", { node }) });
     for (const { node, subnet } of sharedFaults(state))

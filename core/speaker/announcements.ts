@@ -25,12 +25,10 @@ import {
   noConfig,
   nodeChange,
   readyNodes,
-  remedyLimitsOf,
   selectsPool,
   withExternalIps,
 } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import { isEqual } from "#core/equal/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import type { AddressText } from "#core/net/mod.ts";
@@ -131,7 +129,6 @@ export class Announcements {
   /** Addresses that a Service may have given up. */
   readonly #formerAddresses = new Set<string>();
   #nodes: readonly NodeFacts[] = [];
-  #limits = remedyLimitsOf([]);
   #nodeAddresses = new NodeAddresses([]);
   #isSynced = false;
   #isSafeMode = false;
@@ -190,9 +187,7 @@ export class Announcements {
 
   #readNodes(nodes: readonly NodeFacts[]): void {
     const { node, ignoreExcludeLabel } = this.#options;
-    const limits = remedyLimitsOf(nodes);
-    const change = isEqual(limits, this.#limits) ? nodeChange(this.#nodes, nodes) : "any";
-    this.#limits = limits;
+    const change = nodeChange(this.#nodes, nodes);
     const failures = failureChange(this.#nodes, nodes);
     this.#nodes = nodes;
     // The routes of a node that is drained or fails the delivery check depend on all other nodes.

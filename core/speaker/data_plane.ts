@@ -87,8 +87,6 @@ export interface NetworkPlan {
   readonly gatewayEveryMs: number;
   /** Whether the check keeps its higher rate although the results no longer change. */
   readonly staysInDoubt?: boolean;
-  /** No request is sent while the card is quiet. */
-  readonly isOnlyUnderLoad?: boolean;
 }
 
 /** An interface that the speaker does not use, but for whose addresses the kernel answers ARP. */
@@ -158,7 +156,6 @@ export type DataPlaneAction =
         | "isRouting"
         | "networks"
         | "busyAddresses"
-        | "takeovers"
         | "sessions"
         | "withdrawsRoutes"
         | "passesOn"

@@ -11,7 +11,6 @@ import { electionsPart } from "./elections.ts";
 import { historyPart } from "./history.ts";
 import { kernelPart } from "./kernel.ts";
 import { layer2Part } from "./layer2/announcer.ts";
-import { followedFaultsPart } from "./layer2/followed_faults.ts";
 import { isolationPart } from "./layer2/isolation.ts";
 import { localNodePart } from "./local_node.ts";
 import { absencesPart } from "./members/absences.ts";
@@ -63,7 +62,6 @@ export const parts = {
   layer2: layer2Part,
   isolation: isolationPart,
   overload: overloadPart,
-  "followed-faults": followedFaultsPart,
   bgp: bgpPart,
   bfd: bfdPart,
   dhcp: dhcpPart,

@@ -4,13 +4,14 @@
  *
  * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
+
 import type { BgpRecords, RouteChange } from "#core/bgp/routes/mod.ts";
-import type { LoadFault, NetAdminState, NodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
+import type { NetAdminState, NodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config } from "#core/config/mod.ts";
 import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
-import type { CardLoad } from "#core/load/mod.ts";
+import type { LinkResult } from "#core/l2/mod.ts";
 import type { AddressText, PrefixText } from "#core/net/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -58,8 +59,8 @@ export interface ProvidedValues {
   readonly knownGateways: string[];
   /** The interfaces on which the speaker's self-test finds that ARP or NDP is not answered. */
   readonly faults: readonly SelfCheckFault[];
-  /** The subnets in which a busy card loses packets. */
-  readonly loadedNetworks: readonly LoadedNetwork[];
+  /** The subnets in which a card loses packets. */
+  readonly lossyNetworks: readonly NetworkWithLoss[];
   /** Whether a card loses packets while it sends much traffic, so that other hosts may miss most of this node's packets. */
   readonly isSendingOverloaded: boolean;
   /** The container's CPU limit, if it has one. */
@@ -176,14 +177,13 @@ export interface ProvidedValues {
   readonly kernelAwaitedSince: SteadyMs;
 }
 
-/** A subnet in which a busy card loses packets, or did a short while ago. */
-export interface LoadedNetwork {
+/** A subnet in which a card loses packets, or did a short while ago. */
+export interface NetworkWithLoss {
   readonly subnet: PrefixText;
   readonly interface: string;
-  /** The card's traffic, while it is busy. */
-  readonly load: CardLoad | undefined;
-  /** The network check's verdict, once the loss has lasted. */
-  readonly loadFault: LoadFault | undefined;
+  readonly result: LinkResult;
+  /** Whether the loss has lasted, so that the network check has published it. */
+  readonly isConfirmed: boolean;
   /** Whether all neighbours have lost recent requests. */
   readonly isLosing: boolean;
   /** Whether another node works in the subnet. */

@@ -21,6 +21,10 @@ export const ringGraceMs = 3_000;
 export const reconnectMs = 2_000;
 /** The extra time before a member is suspected while most of its datagrams are lost. */
 export const heavyLossDelayMs = 5_000;
+/** memberlist needs at least this time to report that a silent member has failed. */
+export const memberlistVerdictMs = 4_500;
+/** For this long after a flooded node has stopped receiving, it trusts only its gateway to confirm that its own link works. */
+export const floodDistrustMs: number = 120_000;
 /** While a full link loses what this node sends, the router is asked to wait this long for a BFD packet. */
 export const overloadedBfdDetectionMs = 6_000;
 /** The failover delay with which `--takeover-delay=auto` begins. With the time for detection, it is about what MetalLB needs. */
@@ -94,7 +98,3 @@ export const dampingFirstMs = 60_000;
 export const dampingMaxMs = 600_000;
 /** A damped node's count of failures must outlast its longest damping, and an overlapping one of another node. */
 export const dampedCountKeptMs: number = 2 * dampingMaxMs;
-/** A verdict of packet loss lasts for at least this time, within which the next node finds a loss that follows the addresses. */
-export const lossLastsMs = 40_000;
-/** A fault has followed the addresses if the old node recovers within this time. */
-export const oldNodeRecoveryMs = 60_000;

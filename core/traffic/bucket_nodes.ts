@@ -13,21 +13,15 @@ import {
   isTerminatingOn,
   matchingAdvertisements,
   type NodeFacts,
-  overloadedSubnetOf,
   podsByNode,
-  type RemedyLimits,
-  remedyLimitsOf,
+  subnetLeftBy,
   whyNodeIsExcluded,
-  withinLimits,
 } from "#core/cluster/mod.ts";
 import { type Config, matchesAnySelector } from "#core/config/mod.ts";
 import { proxyDelayMs, type WallMs } from "#core/time/mod.ts";
 import type { BucketNode } from "./buckets.ts";
 
 export type Advertisements = Pick<Config, "l2Advertisements" | "bgpAdvertisements">;
-
-/** All Services on a link have the same list of nodes, so its limits are found only once. */
-const limitsByGroup = new WeakMap<readonly NodeFacts[], RemedyLimits>();
 
 /**
  * Returns the nodes that may have connections to an address, with their weights for `service`. `holders` are all
@@ -68,15 +62,12 @@ function weightsOf(
 ): Map<string, number> {
   const { endpoints, endpointsSince, view } = service;
   const ads = matchingAdvertisements(service, [...l2Advertisements, ...bgpAdvertisements]);
-  const limits = limitsByGroup.getOrInsertComputed(nodes, remedyLimitsOf);
-  const able = nodes
-    .map((node) => withinLimits(node, limits))
-    .filter(
-      (node) =>
-        (!isLocal(service) || isServedOn(endpoints, node.name)) &&
-        !whyNodeIsExcluded(node, ignoreExcludeLabel) &&
-        ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels)),
-    );
+  const able = nodes.filter(
+    (node) =>
+      (!isLocal(service) || isServedOn(endpoints, node.name)) &&
+      !whyNodeIsExcluded(node, ignoreExcludeLabel) &&
+      ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels)),
+  );
   // The worst handicap comes first. Each one in turn excludes the nodes that have it, unless all remaining nodes do, as
   // in the layer 2 election.
   const handicaps: ((node: NodeFacts) => boolean)[] = [
@@ -89,7 +80,7 @@ function weightsOf(
     // The node may be unable to forward packets.
     (node) => !node.hasSpeaker || !node.facts?.passesOn,
     (node) => node.isDraining === true,
-    (node) => overloadedSubnetOf(node, view.ingress) !== undefined,
+    (node) => subnetLeftBy(view.ingress, node) !== undefined,
     // The node's service proxy may not know its first Pod yet.
     (node) => (endpointsSince?.get(node.name) ?? -Infinity) + proxyDelayMs > nowMs,
   ];

@@ -18,7 +18,6 @@ test("Facts sends all facts after each change, without link-local networks", () 
     level: 2,
     ranksReadiness: true,
     networks: [],
-    takeovers: [],
     failingAddresses: [],
     isTruncated: false,
     stableSince: 1_000,

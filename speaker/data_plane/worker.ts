@@ -134,7 +134,10 @@ const handlers: {
   },
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
   "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
-  "set-safe-mode": ({ isOn }, now) => facts.setSafeMode(isOn, now),
+  "set-safe-mode"({ isOn }, now) {
+    facts.setSafeMode(isOn, now);
+    ring.core.setSafeMode(isOn);
+  },
   "share-port"(command, now) {
     ring.sharePort(command.port, now);
     watch();

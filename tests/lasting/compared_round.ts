@@ -1,5 +1,8 @@
 /** Plays one half of a pair. All times are fixed, so that both halves get the same requests. */
+
+import type { Shape } from "../network/shapes.ts";
 import { type ComparedRound, hasRandomLoss, type TimedFault } from "./compared_draw.ts";
+import { ordinaryBitsPerSecond, ordinaryStreams } from "./ordinary_traffic.ts";
 import type { Site } from "./site.ts";
 
 /**
@@ -25,8 +28,15 @@ export interface ServiceHarm {
 }
 
 /** Begins with a cluster that has just been installed. The connections are opened before the faults begin. */
-export async function measureHarm(site: Site, round: ComparedRound, isSafeMode: boolean): Promise<Harm> {
+export async function measureHarm(
+  site: Site,
+  shape: Shape,
+  round: ComparedRound,
+  isSafeMode: boolean,
+): Promise<Harm> {
   await Bun.sleep(phaseMs.start);
+  const rate = ordinaryBitsPerSecond[round.load ? "besideLoad" : "usual"];
+  await using _traffic = await site.addStreams(ordinaryStreams(shape, rate));
   await Promise.all([Bun.sleep(phaseMs.switch), isSafeMode && site.admin.enterSafeMode()]);
   await using client = await site.startClient();
   await Bun.sleep(phaseMs.calm);

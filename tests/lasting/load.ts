@@ -12,8 +12,8 @@ const traffics = {
   flood: { protocol: "udp", timesLinkRate: 10 },
 } as const;
 
-/** A link of this rate fills before the product calls its card busy. */
-const slowLinkBitsPerSecond = 3_000_000;
+/** The first is the slowest link on which the manual promises that a flood stays where it is. */
+const slowLinkBitsPerSecond = [1_000_000, 3_000_000];
 
 export const loadRoundNames = [
   "load",
@@ -43,10 +43,10 @@ export function drawLoadRound(shape: Shape, seed: number, number: number, names 
       name,
       load: {
         service,
-        ...traffics.stream,
+        ...dice.pick([traffics.stream, traffics.flood]),
         direction: "in",
         links: 1,
-        linkBitsPerSecond: slowLinkBitsPerSecond,
+        linkBitsPerSecond: dice.pick(slowLinkBitsPerSecond),
       },
     };
   }

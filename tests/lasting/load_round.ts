@@ -3,17 +3,21 @@ import { overloadSeconds, quietSeconds } from "#tools/promises.ts";
 import { speakersOf } from "../network/shapes.ts";
 import type { LoadRound } from "./load.ts";
 import * as loadRules from "./load_rules.ts";
+import { ordinaryBitsPerSecond, ordinaryStreams } from "./ordinary_traffic.ts";
 import { lossesSince, type Result, untilHealthy, untilNone } from "./round.ts";
 import * as rules from "./rules.ts";
 import type { Client, Site, Status } from "./site.ts";
-import { entriesFor, servicesOf } from "./workload.ts";
+import { servicesOf } from "./workload.ts";
 
 /** The load lasts this long before anything else happens. The last part shows that the quiet addresses have left. */
 const aloneMs = (overloadSeconds.leave + 15) * 1_000;
-const slowLinksMs = 180_000;
+const slowLinksMs = 120_000;
 
 /** Begins and ends with a healthy cluster. */
 export async function playLoadRound(site: Site, network: rules.Network, round: LoadRound): Promise<Result> {
+  const streams =
+    round.name === "slow-links" ? [] : ordinaryStreams(network.shape, ordinaryBitsPerSecond.besideLoad);
+  await using _traffic = await site.addStreams(streams);
   await using client = await site.startClient();
   const unhealthy = await untilHealthy(site, client);
   if (unhealthy.length > 0)
@@ -96,29 +100,27 @@ async function playUnderLoad(
   return { violations, losses: lossesSince(startedAt, observed.lost) };
 }
 
-/** The product cannot tell this load from a bad cable, and has to learn from its first move. */
+/** The requests of the other Services are no longer quiet on such a link, so only the load's own address is judged. */
 async function playOnSlowLinks(
   site: Site,
   client: Client,
-  { shape }: rules.Network,
-  { load }: LoadRound,
+  network: rules.Network,
+  round: LoadRound,
 ): Promise<Result> {
   const startedAt = Date.now();
   const placements: loadRules.Placement[] = [];
-  await using _load = await site.addLoad(load);
+  await using _load = await site.addLoad(round.load);
   for (; Date.now() < startedAt + slowLinksMs; await Bun.sleep(1_000))
     placements.push({ at: Date.now(), nodes: await site.announcers() });
   const status = await site.status();
-  const violations = loadRules.loadMovesOnce(load, placements);
-  if (
-    entriesFor(shape, "layer2").length > 1 &&
-    !status.problems.some(({ code }) => code === "election.fault-followed" || code === "election.beyond-half")
-  )
-    violations.push(`rule 2: status does not say why the addresses stay (${rules.codesOf(status)})`);
+  const violations = [
+    ...loadRules.loadStays(round, { placements, changes: [] }),
+    ...statusShowsLoad(status, network, round, placements[0].nodes),
+  ];
   return { violations, losses: lossesSince(startedAt, await client.lost()) };
 }
 
-/** Rule 2: `status` says which node's link is full, and names the address that fills it. */
+/** Rule 2: `status` says which node loses packets, and names the busiest address. */
 function statusShowsLoad(
   status: Status,
   { shape }: rules.Network,
@@ -128,7 +130,8 @@ function statusShowsLoad(
   // The controller needs TCP to reach the speaker and the API server, and may run on the flooded node.
   if (load.timesLinkRate >= 10) return [];
   const node = load.card?.machine ?? home[load.service.name] ?? speakersOf(shape)[0];
-  const text = JSON.stringify(status.problems.filter(({ code }) => code === "network.overloaded"));
+  // No card reports a speed that the load reaches, so the product must not claim that the link is full.
+  const text = JSON.stringify(status.problems.filter(({ code }) => code === "network.packet-loss"));
   const isShown = status.exitCode !== 0 && text.includes(node) && text.includes(load.service?.address ?? "");
   return isShown
     ? []

@@ -23,18 +23,12 @@ export interface Observed {
 const slackMs = 2_000;
 
 /** Rule 5: the address that carries the load moves only if a fault or the admin makes it. */
-export function loadStays({ load }: LoadRound, { placements, changes }: Observed): string[] {
+export function loadStays({ load }: LoadRound, { placements, changes }: Omit<Observed, "lost">): string[] {
   const visits = visitsOf(load, placements);
   const isEarly = visits[1]?.at < (changes[0] ?? Infinity);
   // A restarted speaker hands its addresses over, and takes them back.
   if (!isEarly && visits.length - 1 <= 2 * changes.length) return [];
   return [`rule 5: the load has moved from ${visits.map(({ node }) => node).join(" to ")}`];
-}
-
-/** Rule 5: a fault that follows its address moves it only once. */
-export function loadMovesOnce(load: Load, placements: readonly Placement[]): string[] {
-  const nodes = visitsOf(load, placements).map(({ node }) => node);
-  return nodes.length > 2 ? [`rule 5: the load has moved from ${nodes.join(" to ")}`] : [];
 }
 
 /** The nodes that have announced the loaded address one after the other, each with the time of its arrival. */
@@ -81,12 +75,6 @@ function isExcusedByFault(
   )
     return true;
   if (!fault) return false;
-  // A faulty card that gets a share of the load counts as a second full link, and at most half of the nodes are excluded.
-  const { policy, isServedFromAll } = round.load.service ?? {};
-  const isPartial = fault.name === "packet-loss" || fault.name === "no-gateway";
-  const isBeyondHalf =
-    2 * new Set([...loaded, ...fault.nodes]).size > entriesFor(network.shape, "layer2").length;
-  if (isPartial && isBeyondHalf && (policy === "Cluster" || isServedFromAll)) return true;
   const isOverloaded = fault.nodes.some((each) => loaded.has(each));
   const seconds = promisedSeconds(network, fault, service) + (isOverloaded ? overloadSeconds.failover : 0);
   return at <= changedAt + seconds * 1_000;
@@ -117,10 +105,10 @@ function isExcusedByLoad(
   const unusable = new Set([...loaded, ...(round.fault?.nodes ?? []), round.node ?? []].flat());
   const changes = [observed.placements[0].at, ...observed.changes].filter((each) => each <= at + slackMs);
   const isChanged = changes.length > 1;
-  const hasRoom = 2 * (isChanged ? unusable : loaded).size <= entriesFor(shape, "layer2").length;
+  const hasRoom = entriesFor(shape, "layer2").some((node) => !(isChanged ? unusable : loaded).has(node));
   const healedSeconds =
     round.fault && isChanged ? promisedSeconds(network, round.fault, load.service ?? service) : 0;
-  return !hasRoom || at <= changes.at(-1) + (healedSeconds + overloadSeconds.leave) * 1_000;
+  return service.isBusy || !hasRoom || at <= changes.at(-1) + (healedSeconds + overloadSeconds.leave) * 1_000;
 }
 
 /** The nodes that have carried the load up to this time. After a move, existing connections still lead to the earlier node. */

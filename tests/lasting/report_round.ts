@@ -3,6 +3,7 @@ import type { RouterTraits, Shape } from "../network/shapes.ts";
 import { describeRound, diceFor, drawRound, drawRouter } from "./draw.ts";
 import { type Fault, faultKinds } from "./faults.ts";
 import { type MistakeName, mistakes } from "./mistakes.ts";
+import { ordinaryStreams } from "./ordinary_traffic.ts";
 import { outagesAgree, type Reading, statesAgree } from "./report_rules.ts";
 import { lossesSince, type Result, untilHealthy } from "./round.ts";
 import { type Network, warningsOf } from "./rules.ts";
@@ -54,6 +55,7 @@ export function describeReportRound({ fault, mistake }: ReportRound): string {
 /** Begins and ends with a healthy cluster. */
 export async function playReportRound(site: Site, network: Network, round: ReportRound): Promise<Result> {
   const { shape } = network;
+  await using _traffic = await site.addStreams(ordinaryStreams(shape));
   await using client = await site.startClient();
   const unhealthy = await untilHealthy(site, client);
   if (unhealthy.length > 0)

@@ -33,20 +33,11 @@ interface Subject {
   readonly lost: readonly number[];
 }
 
-/** The rows of docs/promises.md, "Losses that no node observes", that a round can draw. */
-function unobservedBy({
-  round: { fault, mistake },
-  network: { shape, router },
-  service,
-}: Subject): "check" | "router" | undefined {
-  if (!fault) return undefined;
-  const isLastSpeaker =
-    speakersOf(shape).length > 1 &&
-    speakersOf(shape).filter((node) => !fault.nodes.includes(node)).length < 2;
-  if (isLastSpeaker && mistake?.name.endsWith("wrong-port") && mistake.service.name === service.name)
-    return "check";
-  const isOfBgpAlone = fault.name === "no-gateway" && fault.card.subnet !== shape.poolSubnet;
-  return isOfBgpAlone && !router.hasBfd && service.name === "routed" ? "router" : undefined;
+/** The row of docs/promises.md, "Losses that no node observes", that a round can draw: only one speaker works, so no port is checked. */
+function isUnobserved({ round: { fault, mistake }, network: { shape }, service }: Subject): boolean {
+  if (!fault || !mistake?.name.endsWith("wrong-port") || mistake.service.name !== service.name) return false;
+  const speakers = speakersOf(shape);
+  return speakers.length > 1 && speakers.filter((node) => !fault.nodes.includes(node)).length < 2;
 }
 
 /** Rule 7. Returns the first reading that contradicts the client, if there is one. */
@@ -56,12 +47,9 @@ export function statesAgree(subject: Subject, readings: readonly Reading[]): str
     service: { name },
     startedAt,
     lost,
-    network,
   } = subject;
-  const judgedFrom =
-    startedAt + (unobservedBy(subject) === "router" ? network.router.holdSeconds * 1_000 : 0);
   const violations = readings
-    .filter(({ from }) => from >= judgedFrom)
+    .filter(({ from }) => from >= startedAt)
     .flatMap((reading) => {
       const wrong =
         contradiction(reading, reading.healths[name], lost) ??
@@ -122,7 +110,7 @@ export function outagesAgree(subject: Subject, { incidents, availability }: Past
     (at) => at >= startedAt && !explaining.some(({ from, to }) => from <= at && at <= to),
   );
   const missed = seriesIn(unexplained).filter(
-    (span) => !unobservedBy(subject) && span.to - span.from >= shortestMs(subject, lostShare(lost, span)),
+    (span) => !isUnobserved(subject) && span.to - span.from >= shortestMs(subject, lostShare(lost, span)),
   );
   return [
     ...invented.map(

@@ -2,6 +2,7 @@
 import { faultPromises, quietSeconds, reportedSeconds } from "#tools/promises.ts";
 import { type Operation, operations, type Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
+import { ordinaryStreams } from "./ordinary_traffic.ts";
 import * as rules from "./rules.ts";
 import type { Client, Damage, Site } from "./site.ts";
 
@@ -22,6 +23,7 @@ const recoveryMaxMs = 330_000;
 
 /** Begins and ends with a healthy cluster. */
 export async function playRound(site: Site, network: rules.Network, round: Round): Promise<Result> {
+  await using _traffic = await site.addStreams(ordinaryStreams(network.shape));
   await using client = await site.startClient();
   const unhealthy = await untilHealthy(site, client);
   if (unhealthy.length > 0)
@@ -34,7 +36,8 @@ export async function playRound(site: Site, network: rules.Network, round: Round
 }
 
 /** Watches a cluster without a fault. It must lose no request, move no address, write nothing and report no warning. */
-export async function stayHealthy(site: Site, minutes: number): Promise<Result> {
+export async function stayHealthy(site: Site, { shape }: rules.Network, minutes: number): Promise<Result> {
+  await using _traffic = await site.addStreams(ordinaryStreams(shape));
   await using client = await site.startClient();
   await Bun.sleep(quietSeconds * 1_000);
   const startedAt = Date.now();
@@ -45,7 +48,8 @@ export async function stayHealthy(site: Site, minutes: number): Promise<Result> 
 }
 
 /** Plays a fault that all nodes share. `status` must report it, and no address may move, not even at the repair. */
-export async function stayPut(site: Site, damage: Damage): Promise<Result> {
+export async function stayPut(site: Site, { shape }: rules.Network, damage: Damage): Promise<Result> {
+  await using _traffic = await site.addStreams(ordinaryStreams(shape));
   await using client = await site.startClient();
   const violations = await untilHealthy(site, client);
   const faultAt = Date.now();

@@ -37,6 +37,7 @@ export function promisedSeconds(
   const until = (work: keyof typeof fullNodeSeconds, seconds: number): number =>
     fault.hasFullNodes && seconds > 0 ? seconds + fullNodeSeconds[work] : seconds;
   const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? until("failover", pods) : 0;
+  if (service.isBusy && fault.name === "packet-loss") return Infinity;
   if (service.protocol === "layer2")
     return Math.max(until(handsOver ? "handover" : "failover", layer2), untilPodsAvoided);
   if (!hitsFirstCard) return 0;

@@ -43,6 +43,14 @@ export interface Load {
   readonly linkBitsPerSecond?: number;
 }
 
+/** A UDP stream from the client to a Service, or else from one node's card to another's. */
+export interface Stream {
+  readonly service?: WatchedService;
+  readonly from?: Card;
+  readonly card?: Card;
+  readonly bitsPerSecond: number;
+}
+
 /** What an admin does to a node or to the cluster. Each step resolves when the admin's command would. */
 export interface Admin {
   cordon(node: string): Promise<unknown>;
@@ -110,6 +118,7 @@ export interface Site {
   fillNodes(): Promise<AsyncDisposable>;
   /** Limits the rate of the nodes' links, and sends the traffic. */
   addLoad(load: Load): Promise<AsyncDisposable>;
+  addStreams(streams: readonly Stream[]): Promise<AsyncDisposable>;
   startClient(): Promise<Client>;
   /**
    * Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. With "resets",

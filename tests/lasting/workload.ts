@@ -18,6 +18,8 @@ export interface WatchedService {
   readonly protocol: "layer2" | "bgp";
   readonly policy: "Cluster" | "Local";
   readonly isServedFromAll?: boolean;
+  /** The Service gets ordinary traffic, so its address stays on a card that loses packets. */
+  readonly isBusy?: boolean;
 }
 
 const routedAddress = "203.0.113.10";
@@ -42,7 +44,13 @@ export function servicesOf(shape: Shape): WatchedService[] {
       .filter((address) => electionOrder(address, speakersOf(shape))[0] === node);
   const [first, second = first] = targetsOf(shape);
   return [
-    { name: "cluster", address: wonBy(first, "ipv4")[0], protocol: "layer2", policy: "Cluster" },
+    {
+      name: "cluster",
+      address: wonBy(first, "ipv4")[0],
+      protocol: "layer2",
+      policy: "Cluster",
+      isBusy: true,
+    },
     { name: "local", address: wonBy(first, "ipv4")[1], protocol: "layer2", policy: "Local" },
     { name: "ipv6", address: wonBy(second, "ipv6")[0], protocol: "layer2", policy: "Local" },
     {

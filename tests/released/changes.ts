@@ -14,3 +14,12 @@ export const changes: ReadonlyMap<string, readonly string[]> = new Map([
   // It is auto, so that a short fault breaks no connection.
   ["metallb speaker --takeover-delay: default 0", []],
 ]);
+
+/** The names of features that were removed on purpose. docs/upgrading.md has a step for each. */
+export const removedNames: readonly string[] = [
+  "election.beyond-half",
+  "election.fault-followed",
+  "addresses-stay",
+  ".facts.takeovers",
+  "followed-faults",
+];

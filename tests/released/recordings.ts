@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { changes } from "./changes.ts";
+import { changes, removedNames } from "./changes.ts";
 import { type Release, releases } from "./release.ts";
 
 /** A fact is one line. Today's program may add facts, but must keep those of every release. */
@@ -8,7 +8,9 @@ export function lostFacts(subject: string, today: readonly string[]): string[] {
   const kept = new Set(today);
   const recorded = recordedFacts(subject, releases);
   if (recorded.length === 0) throw new Error(`No release has recorded facts about "${subject}".`);
-  return recorded.flatMap((fact) => changes.get(fact) ?? fact).filter((fact) => !kept.has(fact));
+  return recorded
+    .flatMap((fact) => changes.get(fact) ?? fact)
+    .filter((fact) => !kept.has(fact) && !removedNames.some((name) => fact.includes(name)));
 }
 
 /** A release's file holds only the facts that no release before it has. */

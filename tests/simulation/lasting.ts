@@ -59,6 +59,7 @@ const options = new Command("bun run lasting")
   )
   .option("--timing <number>", "play the same rounds with other random timers", wholeNumber, 0)
   .option("--full-nodes", "let the Pods use all the CPU time in every round, and not only in a quarter")
+  .option("--idle", "leave out the ordinary traffic")
   .option("--without-failover", "disable the product's failover, to see that the rules notice it")
   .option("--harmful-remedy", "plant a remedy that does harm, to see that the comparison notices it")
   .option("--losses", "also print the rounds that keep every rule")
@@ -112,8 +113,8 @@ async function playOnce(name: ShapeName, seed: number): Promise<Verdict | undefi
   const failures = await onNewSite(network, seed, async (site) => {
     await site.install();
     const cards = cardsIn(network.shape, network.shape.poolSubnet);
-    if (options.healthy) result = await stayHealthy(site, options.healthy);
-    else if (options.shared) result = await stayPut(site, sharedFaults[options.shared](cards));
+    if (options.healthy) result = await stayHealthy(site, network, options.healthy);
+    else if (options.shared) result = await stayPut(site, network, sharedFaults[options.shared](cards));
     else result = await playDrawn(site, network, round);
   });
   return {
@@ -155,7 +156,7 @@ async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
     if (options.trace) console.log(`The round ${mode}:`);
     const [failure] = await onNewSite(network, seed, async (site) => {
       await site.install(round.device);
-      harms.push(await measureHarm(site, round, isSafeMode));
+      harms.push(await measureHarm(site, network.shape, round, isSafeMode));
     });
     if (failure) return { description, losses: [], violations: [`${mode}, ${failure}`] };
   }
@@ -175,6 +176,8 @@ async function onNewSite(
 ): Promise<string[]> {
   const controlPlane = plugsOf(network.shape, "control");
   const simulation = { seed: seed + options.timing, trace: options.trace && console.log, controlPlane };
-  const { failure } = await simulate(simulation, (lan) => work(new SimulatedSite(lan, network, settings)));
+  const { failure } = await simulate(simulation, (lan) =>
+    work(new SimulatedSite(lan, network, settings, options.idle)),
+  );
   return failure ? [`${failure.invariant}: ${failure.message}`] : [];
 }

@@ -95,6 +95,7 @@ if (isAll)
       ["the facts of a flooded node reach the others", "flat --seed 40"],
       ["a flooded node trusts a speaker that restarts", "edge-nodes --seed 48"],
       ["a full link gets no address from a lossy node", "second-card --seed 211"],
+      ["a card that cannot send loses its addresses although it receives traffic", "second-card --seed 506"],
     ])("%s", (_, round) => expectPassed(`--compare --shape ${round}`));
 
     test.each([
@@ -123,6 +124,10 @@ if (isAll)
       ["a router whose hold timer expires last", "two-nodes --seed 111"],
       ["a corrected port on a single node", "one-node --seed 111"],
       ["a new Service that inherits an address", "hypervisor --seed 4"],
+      ["a new Service that only an isolated node could check", "two-nodes --seed 431"],
+      ["a new Service that only a deaf node could check", "edge-nodes --seed 421"],
+      ["a new Service whose address a returning node still announces", "two-racks --seed 405"],
+      ["a lossy card in a subnet without a layer 2 pool", "second-card --seed 410"],
     ])("the report agrees with the client about %s", (_, round) => expectPassed(`--shape ${round} --report`));
 
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));

@@ -171,9 +171,9 @@ const announcement: readonly Alert[] = [
     expr: "max by (node, interface, ip, service) (metallb_controller_full_link_address_bits_per_second) or on (node, interface) max by (node, interface) (metallb_controller_full_link_bits_per_second)",
     for: "1m",
     summary:
-      "The link of {{ $labels.node }} on {{ $labels.interface }} is full: {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s",
+      "{{ $labels.interface }} of {{ $labels.node }} loses packets while {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s",
     description:
-      "Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link.",
+      "Services on this link lose requests. The link is full, or its cable is faulty. The command says what was measured, and what to check.",
     command: commands.status,
     page: "overload.md",
   },

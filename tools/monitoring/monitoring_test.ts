@@ -114,7 +114,7 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
       exp_labels: { ...labels, severity: "warning" },
       exp_annotations: {
         ...annotationsOf(alerts.find(({ name }) => name === "MetalLBLinkFull")),
-        summary: "The link of n1 on eth0 is full: 192.0.2.9 (shop/web) carries 94Mbit/s",
+        summary: "eth0 of n1 loses packets while 192.0.2.9 (shop/web) carries 94Mbit/s",
       },
     };
     const wrong = await runPromtool("full_link.json", [

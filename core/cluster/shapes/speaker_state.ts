@@ -11,7 +11,6 @@
 import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
-import { evidenceKinds } from "../evidence.ts";
 import { loadFaults, networkFaults } from "../networks.ts";
 import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
 import { skippedServiceSchema, slowFeatureSchema, stoppedFeatureSchema } from "./failures.ts";
@@ -133,10 +132,7 @@ const networkStateSchema = v.object({
     about("A fault that moves nothing, because no node is known to do better", v.picklist(networkFaults)),
   ),
   loadFault: v.optional(
-    about(
-      "A fault of a busy card, which moves only the addresses with little traffic",
-      v.picklist(loadFaults),
-    ),
+    about("Packet loss, which moves only the addresses with little traffic", v.picklist(loadFaults)),
   ),
   sparedFault: v.optional(
     about(
@@ -145,11 +141,6 @@ const networkStateSchema = v.object({
     ),
   ),
 });
-
-const takeoversSchema = about(
-  "The moves to this node because of a fault of the node `from`. If the same fault appears here, the addresses stay",
-  readonly(list(v.object({ from: text, kind: v.picklist(evidenceKinds), scope: v.optional(text) }))),
-);
 
 export const speakerFactsSchema = about(
   "What the speaker tells the others about itself",
@@ -178,12 +169,14 @@ export const speakerFactsSchema = about(
     ),
     failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
     networks: v.optional(
-      about("How the node works in the subnets of the layer 2 pools", list(networkStateSchema)),
+      about(
+        "How the node works in the subnets of the layer 2 pools, of its BGP peers and of its own address",
+        list(networkStateSchema),
+      ),
     ),
-    takeovers: v.optional(takeoversSchema),
     busyAddresses: v.optional(
       about(
-        "The addresses that stay on the node during a `loadFault`. If absent, all stay",
+        "The addresses, or whole subnets, that stay on the node during a `loadFault`. If absent, all stay",
         readonly(list(text)),
       ),
     ),

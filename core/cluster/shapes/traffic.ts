@@ -20,15 +20,17 @@ export const addressTrafficSchema = about(
 export type AddressTraffic = v.InferOutput<typeof addressTrafficSchema>;
 
 export const overloadSchema = about(
-  "A card that loses packets while it carries much traffic. The rates follow only large changes",
+  "A card that loses packets. The rates follow only large changes, and are 0 up to 500 kbit/s",
   v.object({
     interface: text,
     subnets: readonly(list(text)),
     receivedBitsPerSecond: count,
     sentBitsPerSecond: count,
+    speedBitsPerSecond: v.optional(about("The speed that the card reports", count)),
+    hasErrors: v.optional(about("The card's error counters rise", v.literal(true))),
     addresses: v.optional(
       about(
-        "The node's busiest Service addresses, each with its traffic in the busier direction. The list is empty if other traffic fills the link, and absent if the node does not count the traffic of addresses",
+        "The node's busiest Service addresses, each with its traffic in the busier direction. The list is empty if all of them are quiet, and absent if the node does not count the traffic of addresses",
         readonly(list(v.object({ address: text, bitsPerSecond: count }))),
       ),
     ),

@@ -1,11 +1,10 @@
 import {
   failsFor,
   faultyNetworkOf,
-  fullSubnetOf,
   hasInterface,
   isCutOff,
   type NodeFacts,
-  overloadedSubnetOf,
+  subnetLeftBy,
   whyNetworkFails,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
@@ -31,58 +30,18 @@ const failsForGroup: Criterion = {
   isLastResort: true,
   isBehind: ({ node }, { group }) => failsFor(node, group.addresses),
   whyLost: ({ node }) =>
-    whyFaultFollowed(node) ??
     reason(node.failsCheck ? "announce.not-delivering" : "announce.service-not-delivered", {
       node: node.name,
     }),
 };
 
-/** The addresses that fill the node's link are exempt, because they would fill the next link too. */
-const leavesFullLink: Criterion = {
+/** The busy addresses are exempt, because they could take the loss to the next node. */
+const leavesLossyCard: Criterion = {
   isLastResort: true,
-  isBehind: ({ node }, { group }) => overloadedSubnetOf(node, group.addresses) !== undefined,
+  isBehind: ({ node }, { group }) => subnetLeftBy(group.addresses, node) !== undefined,
   whyLost: ({ node }, { group }) =>
-    reason("announce.overloaded", {
-      node: node.name,
-      subnet: overloadedSubnetOf(node, group.addresses) ?? "",
-    }),
+    reason("announce.overloaded", { node: node.name, subnet: subnetLeftBy(group.addresses, node) ?? "" }),
 };
-
-/** With packet loss or without its gateway, a node still serves more requests than one that delivers none. */
-const hasFaultyNetwork: Criterion = {
-  isLastResort: true,
-  isBehind: ({ node }, { group }) => faultyNetworkOf(node, group.addresses) !== undefined,
-  whyLost: ({ node }, { group }) => whyFaultFollowed(node) ?? whyUnable(node, group),
-};
-
-/** An incumbent that failed but announces again keeps the address, because another move would not help. */
-const isDamped: Criterion = {
-  isLastResort: true,
-  isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
-    dampedUntilMs > nowMs && !group.isIncumbent(node.name),
-  whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
-    reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
-};
-
-/** An address must not leave a node that works in part for one whose link is full. */
-const getsNoFurtherAddress: Criterion = {
-  isLastResort: true,
-  isBehind: ({ node }, election) =>
-    fullSubnetOf(node, election.group.addresses) !== undefined && election.usualWinner !== node.name,
-  whyLost: ({ node }, { group }) =>
-    reason("announce.no-further-address", {
-      node: node.name,
-      subnet: fullSubnetOf(node, group.addresses) ?? "",
-    }),
-};
-
-/** The criteria that put a node behind although it still serves some requests. */
-const onPartialEvidence: ReadonlySet<Criterion> = new Set([
-  getsNoFurtherAddress,
-  hasFaultyNetwork,
-  isDamped,
-  leavesFullLink,
-]);
 
 /** The extras of the election in order: the first difference between two candidates decides. */
 const criteria: readonly Criterion[] = [
@@ -96,7 +55,7 @@ const criteria: readonly Criterion[] = [
   {
     isLastResort: true,
     isBehind: ({ node }) => node.failsCheck === true,
-    whyLost: ({ node }) => whyFaultFollowed(node) ?? reason("announce.not-delivering", { node: node.name }),
+    whyLost: ({ node }) => reason("announce.not-delivering", { node: node.name }),
   },
   // A node without NDP still serves the IPv4 address of a dual-stack Service, so a node that delivers nothing comes after it.
   {
@@ -104,8 +63,12 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node }, { group, electorate }) => electorate.isNdpRanked && group.lacksNdpOn(node),
     whyLost: ({ node }) => reason("announce.no-link-local", { node: node.name }),
   },
-  getsNoFurtherAddress,
-  hasFaultyNetwork,
+  // Without its gateway, a node still serves more requests than one that delivers none.
+  {
+    isLastResort: true,
+    isBehind: ({ node }, { group }) => faultyNetworkOf(node, group.addresses) !== undefined,
+    whyLost: ({ node }, { group }) => whyUnable(node, group),
+  },
   {
     isLastResort: true,
     isBehind: ({ node }, { group, electorate }) =>
@@ -117,8 +80,15 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node }) => node.isDraining === true,
     whyLost: ({ node }) => reason("announce.draining", { node: node.name }),
   },
-  isDamped,
-  leavesFullLink,
+  // An incumbent that failed but announces again keeps the address, because another move would not help.
+  {
+    isLastResort: true,
+    isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
+      dampedUntilMs > nowMs && !group.isIncumbent(node.name),
+    whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
+      reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
+  },
+  leavesLossyCard,
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
       caller !== undefined && electorate.isForwardingKnown && node.name !== caller,
@@ -182,18 +152,10 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
   return penalties;
 }
 
-/** The penalties that the candidate would have if no node were put behind on partial evidence. */
-export function usualPenaltiesOf(candidate: Candidate, election: Layer2Election): number {
-  return criteria.reduce((penalties, criterion) => {
-    const isBehind = !onPartialEvidence.has(criterion) && criterion.isBehind(candidate, election);
-    return penalties * 2 + Number(isBehind);
-  }, 0);
-}
-
 /** For bounded spread, which would move other addresses to make up for those that leave a node one by one. */
 export function withoutSingleAddresses(penalties: number): number {
   const bitOf = (criterion: Criterion): number => 1 << (criteria.length - 1 - criteria.indexOf(criterion));
-  return penalties & ~(bitOf(failsForGroup) | bitOf(leavesFullLink) | bitOf(getsNoFurtherAddress));
+  return penalties & ~(bitOf(failsForGroup) | bitOf(leavesLossyCard));
 }
 
 /** Why the first of the candidates won. */
@@ -241,10 +203,6 @@ function whySpreadElsewhere(
   const address = spread?.address;
   if (address === undefined) return reason("announce.spread-elsewhere", { node, winner });
   return reason("announce.address-elsewhere", { node, winner, address });
-}
-
-function whyFaultFollowed({ name: node, faultMovedTo: other }: NodeFacts): Reason | undefined {
-  return other === undefined ? undefined : reason("announce.fault-followed", { node, other });
 }
 
 function whyUnable(node: NodeFacts, group: ElectionGroup): Reason {

@@ -1,7 +1,7 @@
 import { assert, sha256 } from "#core/bytes/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { penaltiesOf, usualPenaltiesOf, whyLastResort, whyLost, whyWon } from "./criteria.ts";
+import { penaltiesOf, whyLastResort, whyLost, whyWon } from "./criteria.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import { type ElectionGroup, interfacesOn } from "./group.ts";
 import { dealAddresses } from "./several_addresses.ts";
@@ -88,7 +88,6 @@ export class Layer2Election {
   readonly addresses: readonly string[];
   readonly spread: SpreadPlace | undefined;
   #winner: Candidate | undefined;
-  #usualWinner: Candidate | undefined;
   #ranking: readonly RankedNode[] | undefined;
 
   constructor(
@@ -104,12 +103,6 @@ export class Layer2Election {
   get winner(): string | undefined {
     this.#winner ??= this.#best();
     return this.#winner?.node.name;
-  }
-
-  /** The winner if no node lost packets or its gateway, and none had flap damping. */
-  get usualWinner(): string | undefined {
-    this.#usualWinner ??= this.#best(undefined, usualPenaltiesOf);
-    return this.#usualWinner?.node.name;
   }
 
   /** The winner if that node were no candidate. */
@@ -145,8 +138,8 @@ export class Layer2Election {
       .sort(compareRanks);
   }
 
-  rank(candidate: Candidate, penalize = penaltiesOf): Rank {
-    const penalties = penalize(candidate, this);
+  rank(candidate: Candidate): Rank {
+    const penalties = penaltiesOf(candidate, this);
     assert(
       penalties === 0 || this.electorate.areElectionExtensionsInForce,
       "beside MetalLB's speakers the order is MetalLB's",
@@ -223,12 +216,12 @@ export class Layer2Election {
     return candidate && this.group.admits(node) ? this.rank(candidate) : undefined;
   }
 
-  #best(except?: string, penalize = penaltiesOf): Candidate | undefined {
+  #best(except?: string): Candidate | undefined {
     let best: Rank | undefined;
     for (const candidate of this.#candidates()) {
       const { name } = candidate.node;
       if (name === except || !this.group.admits(name)) continue;
-      const rank = this.rank(candidate, penalize);
+      const rank = this.rank(candidate);
       if (!best || compareRanks(rank, best) < 0) best = rank;
     }
     return best?.candidate;

@@ -1,4 +1,4 @@
-import type { Cluster, NodeFacts, RemedyLimits } from "#core/cluster/mod.ts";
+import type { Cluster, NodeFacts } from "#core/cluster/mod.ts";
 import {
   alignedEnds,
   allSpeakersHave,
@@ -6,10 +6,8 @@ import {
   areElectionExtensionsInForce,
   dampingEnds,
   hasInterface,
-  remedyLimitsOf,
   stableAtMs,
   whyNodeIsExcluded,
-  withinLimits,
 } from "#core/cluster/mod.ts";
 import { type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -18,7 +16,6 @@ import { type ElectionGroup, interfacesOn } from "./group.ts";
 
 /** A node that may announce under a set of advertisements, with the values that do not depend on the address. */
 export interface Candidate {
-  /** The node with the faults that count within the {@link Electorate.limits}. */
   readonly node: NodeFacts;
   /** Sum of the weights of preferredNodeSelectors. */
   readonly weight: number;
@@ -50,7 +47,6 @@ export class Electorate {
   readonly isForwardingKnown: boolean;
   readonly isNdpRanked: boolean;
   readonly isPreferenceRanked: boolean;
-  readonly limits: RemedyLimits;
   /** When flap damping ends, for each live node that has it. */
   readonly dampingEnds: ReadonlyMap<string, WallMs>;
   /** The aligned ends of the failback delay, by its duration and then by node. */
@@ -68,7 +64,6 @@ export class Electorate {
     this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isNdpRanked = allSpeakersReach(nodes, "ndpAndShutdown");
     this.isPreferenceRanked = allSpeakersReach(nodes, "preferredNode");
-    this.limits = remedyLimitsOf(nodes);
     this.dampingEnds = dampingEnds(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;
     this.#byName = new Map(nodes.map((node) => [node.name, node]));
@@ -102,7 +97,6 @@ export class Electorate {
     if (known) return known;
     const all = this.nodes
       .filter((node) => !this.#whyNotAllowed(node, group))
-      .map((node) => withinLimits(node, this.limits))
       .map((node) => candidateOf(node, group.ads, this.dampingEnds.get(node.name) ?? -Infinity));
     const live = all.filter(({ node }) => node.hasSpeaker);
     const candidates = { all, live, byName: new Map(live.map((each) => [each.node.name, each])) };

@@ -1,5 +1,5 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
-import { faultyNetworkOf, withinLimits } from "#core/cluster/mod.ts";
+import { faultyNetworkOf } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { withoutSingleAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
@@ -56,9 +56,7 @@ function match(
   nowMs: WallMs,
 ): [string, SpreadPlace][] {
   const shared = new Map<string | ElectionGroup, Candidate[]>();
-  const faulty = electorate.nodes
-    .map((node) => withinLimits(node, electorate.limits))
-    .filter(({ faultyNetworks }) => faultyNetworks);
+  const faulty = electorate.nodes.filter(({ faultyNetworks }) => faultyNetworks);
   const lackingNdp = electorate.nodes.filter(({ facts }) =>
     facts?.interfaces.some(({ lacksNdp }) => lacksNdp),
   );

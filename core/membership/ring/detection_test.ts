@@ -135,7 +135,7 @@ describe("a silent member", () => {
 
 describe("a member that memberlist has lost", () => {
   test.each([2, 5])("is dead without the gateway's answer if it is silent, in a ring of %d", (size) => {
-    const own = afterSilence(2_000, size, "silent");
+    const own = afterSilence(5_000, size, "silent");
     expect([own.changes(), own.ring.state(own.now).hasSilentTarget]).toEqual([[], true]);
     own.do(own.ring.setGone(["node2"], own.now));
     own.run(200, own.without("node2"));
@@ -144,7 +144,7 @@ describe("a member that memberlist has lost", () => {
 
   test("is not reported dead to the others by a node that receives nothing", () => {
     const own = afterSilence(0, 3, "silent");
-    own.run(2_000, []);
+    own.run(5_000, []);
     own.do(own.ring.setGone(["node2"], own.now));
     own.run(2_000, []);
     expect([own.member("node2")?.state, own.receivers("verdict")]).toEqual(["dead", []]);
@@ -154,7 +154,14 @@ describe("a member that memberlist has lost", () => {
     const own = afterSilence(0, 2, "silent");
     own.do(own.ring.setCarrier(false, own.now));
     own.do(own.ring.setGone(["node2"], own.now));
-    own.run(2_000, []);
+    own.run(10_000, []);
+    expect(own.changes()).toEqual([]);
+  });
+
+  test("needs the gateway's answer if its silence is too short for memberlist to have noticed it", () => {
+    const own = afterSilence(0, 2, "silent");
+    own.do(own.ring.setGone(["node2"], own.now));
+    own.run(4_000, []);
     expect(own.changes()).toEqual([]);
   });
 

@@ -30,7 +30,7 @@
  * core/cluster/node_verdicts.ts explains how the cluster decides that a node is dead.
  */
 import { assert } from "#core/bytes/mod.ts";
-import { reconnectMs, type SteadyMs } from "#core/time/mod.ts";
+import { memberlistVerdictMs, reconnectMs, type SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
 import { monitorsPerNode, type Timing } from "./timing.ts";
@@ -375,15 +375,17 @@ export class FailureDetector {
   }
 
   #isOwnLinkConfirmed(member: Member, now: SteadyMs): boolean {
-    return (member.isGoneForMemberlist && !this.#wasFlooded()) || this.gateway.confirms(now);
+    // An earlier report is about a silence that has ended since, and may have been this node's own deafness.
+    const isReported = member.isGoneForMemberlist && now - this.#silenceBegan(member) >= memberlistVerdictMs;
+    return (isReported && !this.#wasFlooded(now)) || this.gateway.confirms(now);
   }
 
   /**
    * Whether most datagrams of several members were lost before they fell silent. The loss was then on this node's own link, so
    * memberlist's report shows only that this node receives nothing now. It would otherwise take the load back from the next node.
    */
-  #wasFlooded(): boolean {
-    const lossy = this.#monitored.filter(({ loss }) => loss.delayMs > 0);
+  #wasFlooded(now: SteadyMs): boolean {
+    const lossy = this.#monitored.filter(({ loss }) => loss.wasHeavySince(now - this.timing.floodDistrustMs));
     return lossy.length > 1 && lossy.length * 2 > this.#monitored.length;
   }
 

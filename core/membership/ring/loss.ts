@@ -46,6 +46,11 @@ export class DatagramLoss {
     return this.#isHeavy && now - this.#receivedAt < completeAfterMs;
   }
 
+  /** Whether most datagrams were being lost when the last one arrived, and that was after `time`. */
+  wasHeavySince(time: SteadyMs): boolean {
+    return this.delayMs > 0 && this.#receivedAt > time;
+  }
+
   /** How much longer the member may be silent. */
   get delayMs(): number {
     return this.#isHeavy || this.#lastGap >= longGap ? heavyLossDelayMs : 0;

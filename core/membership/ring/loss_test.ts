@@ -62,3 +62,17 @@ test.each([
   own.run(30_000, []);
   expect(own.changes()).toHaveLength(deaths);
 });
+
+test.each([
+  ["after two minutes", false, 125_000],
+  ["in safe mode", true, 30_000],
+])("a flooded node that hears nobody believes memberlist again %s", (_, isSafeMode, durationMs) => {
+  const own = TestRing.among(3);
+  own.gateway = "silent";
+  own.ring.setSafeMode(isSafeMode);
+  for (const sequence of [100, 110, 120])
+    for (const node of ["node2", "node3"]) own.beat(node, {}, { sequence });
+  own.do(own.ring.setGone(["node2", "node3"], own.now));
+  own.run(durationMs, []);
+  expect(own.changes()).toHaveLength(2);
+});

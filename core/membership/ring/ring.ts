@@ -1,4 +1,4 @@
-import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { floodDistrustMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import { Dissemination, Sync } from "./dissemination.ts";
 import {
   Awareness,
@@ -168,6 +168,10 @@ export class Ring {
 
   get takeoverDelayMs(): number {
     return this.#context.timing.takeoverDelayMs;
+  }
+
+  setSafeMode(isOn: boolean): void {
+    this.#context.timing.floodDistrustMs = isOn ? 0 : floodDistrustMs;
   }
 
   setTakeoverDelay(delayMs: number): void {

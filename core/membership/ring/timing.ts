@@ -1,4 +1,6 @@
 /* The constants and timeouts of the heartbeat ring, which failure_detector.ts explains. */
+import { floodDistrustMs } from "#core/time/mod.ts";
+
 /* A monitoring node suspects a member after this many intervals without a sign of life. */
 export const silentIntervals = 4;
 /** A newly started speaker is trusted after this many heartbeats in a row. */
@@ -17,6 +19,8 @@ export function timingOf(intervalMs: number, takeoverDelayMs = 0) {
     silenceMs,
     /** The suspicion starts this much later (`--takeover-delay`). */
     takeoverDelayMs,
+    /** This time is 0 in safe mode. */
+    floodDistrustMs,
     /** A monitored node is probed after this long without a sign of life. */
     probeMs: 1.5 * intervalMs,
     /**

@@ -11,11 +11,18 @@ const moves = {
   en: "The subnet's layer 2 addresses stay on the node only if no other node can take them",
   ko: "이 서브넷의 레이어 2 주소는 넘겨받을 다른 노드가 없을 때만 이 노드에 남습니다",
 };
-/** After a partial fault, the limits in core/cluster/remedy_limits.ts may keep the addresses on the node. */
-const mayMove = {
-  en: "The subnet's layer 2 addresses move to other nodes only if that is likely to help",
-  ko: "이 서브넷의 레이어 2 주소는 도움이 될 것으로 보일 때만 다른 노드로 이동합니다",
-};
+const lossExplains = [
+  "delivery.partly",
+  "delivery.nodes-apart",
+  "delivery.unanswered",
+  "delivery.no-arp",
+  "delivery.deaf",
+  "delivery.cannot-move",
+  "delivery.service-failed",
+  "delivery.failed",
+  "delivery.failed-by-others",
+  "connections.path-blocked",
+];
 
 export const networkRows = {
   "network.no-carrier": {
@@ -70,48 +77,37 @@ export const networkRows = {
   },
   "network.packet-loss": {
     ...networkFault,
-    explains: ["delivery.partly", "delivery.nodes-apart"],
+    explains: lossExplains,
     effect: "some-requests",
     text: {
-      en: `interface {interface} of {node} loses many packets in {subnet}. ${mayMove.en}`,
-      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷에서 패킷을 많이 잃습니다. ${mayMove.ko}`,
+      en: "interface {interface} of {node} loses many packets in {subnet}. {details}",
+      ko: "{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷에서 패킷을 많이 잃습니다. {details}",
     },
     remedy: {
-      en: "Check the cable, and the error counters of the card and the switch port. If the Pod network uses this card, drain the node",
-      ko: "케이블을 확인하고 카드와 스위치 포트의 오류 카운터를 확인하세요. 파드 네트워크가 이 카드를 쓴다면 노드를 드레인하세요",
+      en: "The cause is a faulty cable or a full link. On the node, `ip -s link show {interface}` shows the errors of a cable, and `tc -s qdisc show dev {interface}` shows the drops of a full queue. Check the same counters on the switch port. If the cable is faulty, drain the node, or move a Service's address with the annotation metallb.io/preferred-node. If the link is full, limit or spread the traffic (docs/overload.md#remedies)",
+      ko: "원인은 케이블 불량이나 링크 포화입니다. 노드에서 `ip -s link show {interface}` 명령으로 케이블의 오류를, `tc -s qdisc show dev {interface}` 명령으로 가득 찬 큐의 폐기 수를 볼 수 있습니다. 스위치 포트에서도 같은 카운터를 확인하세요. 케이블이 불량이면 노드를 드레인하거나 metallb.io/preferred-node 애너테이션으로 서비스의 주소를 옮기세요. 링크가 포화되었다면 트래픽을 제한하거나 분산하세요(docs/ko/overload.md#해결-방법)",
     },
   },
   "network.overloaded": {
     ...networkFault,
     kind: "link-full",
     effect: "some-requests",
-    explains: [
-      "delivery.partly",
-      "delivery.nodes-apart",
-      "delivery.unanswered",
-      "delivery.no-arp",
-      "delivery.deaf",
-      "delivery.cannot-move",
-      "delivery.service-failed",
-      "delivery.failed",
-      "delivery.failed-by-others",
-      "connections.path-blocked",
-    ],
+    explains: lossExplains,
     text: {
       en: "the link of {node} is full: {interface} loses packets while it receives {received} and sends {sent}. {details}",
       ko: "{node} 노드의 링크가 포화되어 {interface} 인터페이스가 패킷을 잃습니다(수신 {received}, 송신 {sent}). {details}",
     },
     remedy: {
-      en: "Limit the traffic, or use a faster link. To spread a Service's traffic over several nodes, use BGP with ECMP or several addresses (metallb.io/addresses). To keep it away from other Services, give it its own pool and L2Advertisement. metallb.io/serve-from: all-nodes spreads only the replies, because requests still enter through one node. If the rate is far below the link's speed, check the cable, because a faulty cable on a busy card looks the same",
-      ko: "트래픽을 제한하거나 더 빠른 링크를 사용하세요. 서비스의 트래픽을 여러 노드로 분산하려면 BGP ECMP나 여러 주소(metallb.io/addresses)를 사용하세요. 다른 서비스와 분리하려면 전용 풀과 L2Advertisement를 주세요. metallb.io/serve-from: all-nodes 설정은 요청이 여전히 한 노드로 들어오므로 응답만 분산합니다. 트래픽이 많은 카드에서는 케이블 불량도 똑같이 보이므로, 전송률이 링크 속도보다 훨씬 낮다면 케이블을 확인하세요",
+      en: "Limit the traffic, or use a faster link. To spread a Service's traffic over several nodes, use BGP with ECMP or several addresses (metallb.io/addresses). To keep it away from other Services, give it its own pool and L2Advertisement. metallb.io/serve-from: all-nodes spreads only the replies, because requests still enter through one node",
+      ko: "트래픽을 제한하거나 더 빠른 링크를 사용하세요. 서비스의 트래픽을 여러 노드로 분산하려면 BGP ECMP나 여러 주소(metallb.io/addresses)를 사용하세요. 다른 서비스와 분리하려면 전용 풀과 L2Advertisement를 주세요. metallb.io/serve-from: all-nodes 설정은 요청이 여전히 한 노드로 들어오므로 응답만 분산합니다",
     },
   },
   "network.no-gateway": {
     ...networkFault,
     effect: "some-clients",
     text: {
-      en: `interface {interface} of {node} does not reach the gateway of {subnet}. ${mayMove.en}`,
-      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷의 게이트웨이에 도달하지 못합니다. ${mayMove.ko}`,
+      en: `interface {interface} of {node} does not reach the gateway of {subnet}. Any layer 2 addresses of that subnet move to other nodes, unless that would break connections that work`,
+      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷의 게이트웨이에 도달하지 못합니다. 동작 중인 연결이 끊기는 경우가 아니면 이 서브넷에 레이어 2 주소가 있을 때 다른 노드로 이동합니다`,
     },
     remedy: {
       en: "Check the switches between the node and the gateway, their port isolation, and the node's default route",

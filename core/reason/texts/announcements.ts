@@ -87,7 +87,8 @@ export const announcementsTexts = {
   "announce.not-connected":
     "node {node} has no card in the subnet {subnet}; nodes that work there come first",
   "announce.overloaded":
-    "the link of node {node} to {subnet} is full, and this address has little traffic; other nodes come first",
+    "node {node} loses packets in {subnet}, and this address has little traffic; other nodes come first",
+  // Only stored histories have the next two reasons.
   "announce.no-further-address":
     "the link of node {node} to {subnet} is full, so that node gets no addresses from other nodes",
   "announce.fault-followed":

@@ -11,13 +11,12 @@ import { bugProblems } from "./of_bugs.ts";
 import { configurationDetectors } from "./of_configuration.ts";
 import { egressProblems } from "./of_egress.ts";
 import { filteringBridges, missingLinkLocal } from "./of_interfaces.ts";
+import { lossProblems } from "./of_lossy_cards.ts";
 import { networkProblems } from "./of_networks.ts";
 import { nodeDetectors } from "./of_nodes.ts";
-import { overloadProblems } from "./of_overloads.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
 import { refusalProblems } from "./of_refusals.ts";
-import { faultsBeyondHalf, followedFaults } from "./of_remedy_limits.ts";
 import { safeModeProblems } from "./of_safe_mode.ts";
 import { serviceProblems, stuckDeletions } from "./of_services.ts";
 import { sizeProblems } from "./of_sizes.ts";
@@ -27,12 +26,10 @@ import { unreachableProblems, unreachableServices } from "./reach.ts";
 const detectors: readonly Detector[] = [
   safeModeProblems,
   ownPodProblems,
-  overloadProblems,
+  lossProblems,
   networkProblems,
   filteringBridges,
   missingLinkLocal,
-  followedFaults,
-  faultsBeyondHalf,
   ...nodeDetectors,
   refusalProblems,
   ...peerDetectors,

@@ -15,7 +15,9 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } f
 
 const detectMultiplierMax = 255;
 
-const inputs = { needs: ["peers", "config", "bgp", "isSendingOverloaded"] } as const satisfies Inputs;
+const inputs = {
+  needs: ["peers", "config", "bgp", "isSendingOverloaded", "isSafeMode"],
+} as const satisfies Inputs;
 type BfdView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "bfd". core/speaker/part.ts explains parts and their inputs. */
@@ -36,13 +38,13 @@ class BfdPeers {
   }
 
   /** The BGP sessions know the addresses of unnumbered peers. */
-  decide({ peers, config, bgp, tables, isSendingOverloaded }: BfdView): Yields {
+  decide({ peers, config, bgp, tables, isSendingOverloaded, isSafeMode }: BfdView): Yields {
     const addresses = new Map(bgp?.sessions.map(({ peer, address }) => [peer, address]));
     const paths = { addressOf: (peer: string) => addresses.get(peer), isConnected: tables.isConnected };
     const profiles = isSendingOverloaded ? config.bfdProfiles.map(withLongDetection) : config.bfdProfiles;
     const sessions = wantedSessions(peers, profiles, paths).map(({ settings, peers: names }) => {
       const isNextHop = peers.some((peer) => names.includes(peer.name) && mayBeNextHop(peer, config));
-      return { settings: { ...settings, outlastsFullLink: !isNextHop }, peers: names };
+      return { settings: { ...settings, outlastsFullLink: !isNextHop && !isSafeMode }, peers: names };
     });
     return this.#choose(sessions);
   }

@@ -224,6 +224,10 @@ describe("a full link", () => {
     expect(sessionWith({ isSendingOverloaded: true }).detectMultiplier).toBe(100);
   });
 
+  test("does not prolong a session in safe mode", () => {
+    expect(sessionWith({ isSafeMode: true }).outlastsFullLink).toBe(false);
+  });
+
   test("does not prolong the session with a router to which the node sends traffic", () => {
     const config = { bfdProfiles: [profile], pools: [{ policy: { returnVia: "peer" } }] };
     const sessions = [{}, { peers: [{ ...peer, routeImport: {} }] }, { config }].map(sessionWith);

@@ -7,7 +7,6 @@
 import {
   type AnnouncedService,
   hasLossyCard,
-  isOverloaded,
   isReadyOn,
   type NodeFacts,
   sharedLinks,
@@ -46,7 +45,7 @@ export interface CheckingNodes {
   /** All other nodes that run the check. */
   readonly all: readonly NodeFacts[];
   readonly isOnlyNode?: boolean;
-  /** The first of them, from which the paths are chosen. An overloaded or lossy node is left out, because its loss would count against this one. */
+  /** The first of them, from which the paths are chosen. A node with a lossy card is left out, because its loss would count against this one. */
   readonly others: readonly NodeFacts[];
   /** The nodes with a BGP session whose names come before this node's. */
   readonly routingBefore: readonly NodeFacts[];
@@ -72,7 +71,7 @@ export function checkingNodes({
     ownMacs: interfaces.map(({ mac }) => mac).filter((mac) => mac !== ""),
     all,
     isOnlyNode: nodeFacts.length === 1,
-    others: all.filter((node) => !isOverloaded(node) && !hasLossyCard(node)).slice(0, searchedNodesMax),
+    others: all.filter((node) => !hasLossyCard(node)).slice(0, searchedNodesMax),
     routingBefore: all.filter(({ name, facts }) => name < own.name && facts?.isRouting),
   };
 }

@@ -65,7 +65,7 @@ const inputs = {
     "cpuLimitMillicores",
     "phase",
   ],
-  consults: ["announcements", "loadedNetworks", "sparesConnections"],
+  consults: ["announcements", "lossyNetworks", "sparesConnections"],
 } as const satisfies Inputs;
 type DeliveryView = ViewOf<typeof inputs>;
 
@@ -342,16 +342,16 @@ class Delivery {
       ({ failsCheck: failures.node.failure && true, failingAddresses: failures.addresses }) as const;
     const before = factsOf();
     const known = new Set(failures.services.map(({ service }) => service));
-    // A full link loses the SYNs too. A failure would move the load to the next node, so the failures stay as they are.
-    const isFull = view.loadedNetworks.some(({ load, isLosing }) => load && isLosing);
+    // A lossy card loses the SYNs too. A failure could move a flood to the next node, so the failures stay as they are.
+    const isLossy = view.lossyNetworks.some(({ isLosing }) => isLosing);
     const mayMove = (target: CheckTarget): boolean =>
       !view.sparesConnections || this.#clients.areClientsFailing(target, now.steadyMs);
-    if (!isFull) failures.update(table.notable, sharersOf, now.steadyMs, mayMove);
+    if (!isLossy) failures.update(table.notable, sharersOf, now.steadyMs, mayMove);
     yield* this.#watchClients(view);
     const { failure } = failures.node;
     this.#publishedRevision = table.revision;
     this.#publishAt =
-      isFull || failure || failures.services.length > 0 || this.#isWatching
+      isLossy || failure || failures.services.length > 0 || this.#isWatching
         ? now.steadyMs + checkIntervalMs
         : Infinity;
     this.#standInChecks = failure ? [] : this.#answeringSample(view);

@@ -11,7 +11,7 @@
  * - Services with several addresses depend on all nodes. Bounded spread, which limits how many addresses a node gets,
  *   depends on all nodes and all groups.
  * - A stand-in, which answers for a node whose speaker restarts, needs the winner of every group. Any change of a node
- *   then affects them all. The same holds while a node is overloaded (core/cluster/remedy_limits.ts).
+ *   then affects them all.
  */
 import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import { electionMoments, sharedLinks } from "#core/cluster/mod.ts";
@@ -102,10 +102,7 @@ export class Layer2Ranks {
       node: absent.name,
       links: sharedLinks(electorate.node(this.#node)?.facts, absent.facts),
     };
-    const { beyondHalf, overloads } = electorate.limits;
-    const dependsOnAll =
-      wasStandingIn || absent || [...beyondHalf, ...overloads].some((each) => "busyAddresses" in each);
-    if (change === "any" || !isSameOrder || dependsOnAll) return true;
+    if (change === "any" || !isSameOrder || wasStandingIn || absent) return true;
     for (const { name } of change) this.#changed.add(name);
     return false;
   }

@@ -1,4 +1,4 @@
-/** Finds the subnets in which this node may announce layer 2 addresses or has a BGP peer, and the cards that attach it to them. */
+/** Finds the subnets in which this node may announce layer 2 addresses, has a BGP peer or gets requests for its Pods, and the cards that attach it to them. */
 import { isInNetwork, type NodeFacts } from "#core/cluster/mod.ts";
 import { type BgpPeer, type Config, matchesAnySelector, type Pool } from "#core/config/mod.ts";
 import { interfacesOn } from "#core/l2/election/mod.ts";
@@ -29,8 +29,8 @@ export interface Attachment {
   readonly cards: readonly string[];
   /** The gateways of `metallb.io/return-via`, or the BGP peers. */
   readonly gateways: readonly string[];
-  /** The subnet holds no layer 2 pool. It is checked only to report a full link, and no address leaves the node. */
-  readonly isOnlyForBgp?: true;
+  /** The subnet holds no layer 2 pool. It is checked only to report packet loss and a silent router. */
+  readonly isOnlyReported?: true;
 }
 
 interface Sources {
@@ -40,6 +40,8 @@ interface Sources {
   readonly config: Config;
   /** The BGPPeers of this node. */
   readonly peers: readonly BgpPeer[];
+  /** The address at which the other nodes reach this one. */
+  readonly nodeAddress: string;
   /** The previous attachments. A card without a carrier reports no subnet, and neither does a speaker that has just started. */
   readonly before: readonly Attachment[];
 }
@@ -58,7 +60,7 @@ export function attachmentsOf(sources: Sources): Attachment[] {
     ...before.map(({ subnet }) => subnet),
   ]);
   const found: Attachment[] = [];
-  for (const find of [attachmentTo, attachmentForBgp])
+  for (const find of [attachmentTo, reportedAttachment])
     for (const subnet of subnets) {
       // Nodes may disagree about a subnet's length.
       const isKnown = found.some((each) => overlap(prefixOfText(each.subnet), prefixOfText(subnet)));
@@ -68,19 +70,23 @@ export function attachmentsOf(sources: Sources): Attachment[] {
   return found;
 }
 
-function attachmentForBgp(subnet: PrefixText, { peers, interfaces }: Sources): Attachment | undefined {
+function reportedAttachment(
+  subnet: PrefixText,
+  { peers, interfaces, nodeAddress, config }: Sources,
+): Attachment | undefined {
   const gateways = peers.flatMap(({ peerAddress }) =>
     peerAddress && isInNetwork({ subnet }, peerAddress) ? formatAddress(peerAddress) : [],
   );
   const card = interfaces.find((each) => each.isUsable && addressIn(subnet, each));
-  if (!card || gateways.length === 0) return undefined;
+  const leadsToPods = config.pools.length > 0 && isInNetwork({ subnet }, parseAddress(nodeAddress));
+  if (!card || (gateways.length === 0 && !leadsToPods)) return undefined;
   return {
     subnet,
     interface: card.name,
     address: addressIn(subnet, card),
     cards: [card.name],
     gateways,
-    isOnlyForBgp: true,
+    isOnlyReported: true,
   };
 }
 

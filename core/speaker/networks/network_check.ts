@@ -3,23 +3,18 @@
  * (core/cluster/networks.ts). It tells the data plane which neighbours to ask, compares the results with those of the other nodes,
  * and publishes results and verdicts among this node's facts.
  */
-import {
-  isInNetwork,
-  type LoadFault,
-  type NetworkState,
-  type NodeFacts,
-  peersOf,
-} from "#core/cluster/mod.ts";
+import { isInNetwork, type NetworkState, type NodeFacts, peersOf } from "#core/cluster/mod.ts";
 import type { ClientWatch } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
+import { quietBitsPerSecond } from "#core/load/mod.ts";
 import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import { factsSpreadMs, firstVerdictLimitMs, type SteadyMs } from "#core/time/mod.ts";
 import { watchClients } from "../client_watches.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
-import type { LoadedNetwork, ProvidedValues } from "../values.ts";
+import type { NetworkWithLoss, ProvidedValues } from "../values.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
 import { LanClients } from "./lan_clients.ts";
 import { hasOwnFault, isOutdone, NetworkVerdict } from "./verdict.ts";
@@ -48,7 +43,7 @@ type NetworksView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "network-check". core/speaker/part.ts explains parts and their inputs. */
 export const networkCheckPart = optionalPart({
   inputs,
-  provides: { loadedNetworks: [] },
+  provides: { lossyNetworks: [] },
   requests: ["startDelayMs"],
   from: "joining",
   isEnabled: ({ hasDataPlane }) => hasDataPlane,
@@ -71,7 +66,7 @@ class NetworkCheck {
   #watches: readonly ClientWatch[] = [];
   #plans: readonly NetworkPlan[] = [];
   #states: readonly NetworkState[] = [];
-  #loaded: readonly LoadedNetwork[] = [];
+  #lossy: readonly NetworkWithLoss[] = [];
   #decideAt: SteadyMs = Infinity;
 
   readonly handles: Handlers = {
@@ -84,8 +79,8 @@ class NetworkCheck {
     },
   };
 
-  results(): Pick<ProvidedValues, "loadedNetworks"> {
-    return { loadedNetworks: this.#loaded };
+  results(): Pick<ProvidedValues, "lossyNetworks"> {
+    return { lossyNetworks: this.#lossy };
   }
 
   nextDeadline(): SteadyMs {
@@ -98,7 +93,15 @@ class NetworkCheck {
     const peers = node ? peersOf(node, config.peers) : [];
     const own = nodes.find(({ name }) => name === settings.nodeName);
     this.#attachments = own
-      ? attachmentsOf({ own, nodes, interfaces, config, peers, before: this.#attachments })
+      ? attachmentsOf({
+          own,
+          nodes,
+          interfaces,
+          config,
+          peers,
+          nodeAddress: settings.memberlistAddress,
+          before: this.#attachments,
+        })
       : [];
     for (const known of [this.#results, this.#verdicts])
       for (const subnet of known.keys())
@@ -107,18 +110,19 @@ class NetworkCheck {
     this.startDelayMs = undefined;
     const plans: NetworkPlan[] = [];
     const states: NetworkState[] = [];
-    const loaded: LoadedNetwork[] = [];
+    const lossy: NetworkWithLoss[] = [];
     for (const attachment of this.#attachments) {
       const others = otherNodesIn(attachment, view);
       const state = this.#spared(this.#judge(attachment, others, view), others, view);
       states.push(state);
-      loaded.push(...loadedNetworkOf(state, this.#results.get(state.subnet) ?? untested, others));
-      const everyMs = restIntervalOf(this.#attachments.filter(({ isOnlyForBgp }) => !isOnlyForBgp));
+      const takers = attachment.isOnlyReported ? [] : others;
+      lossy.push(...lossIn(state, this.#results.get(state.subnet) ?? untested, takers));
+      const everyMs = restIntervalOf(this.#attachments.filter(({ isOnlyReported }) => !isOnlyReported));
       // Connections survive while a gateway answers now and then, which the rate at rest would miss.
       const staysInDoubt = view.sparesConnections && this.#verdicts.get(state.subnet)?.isFaultPending;
       plans.push({ ...planFor(attachment, state, others, everyMs), staysInDoubt });
     }
-    this.#loaded = loaded;
+    this.#lossy = lossy;
     this.#decideAt = Math.min(...this.#verdicts.values().map(({ changesAt }) => changesAt));
     if (!isEqual(plans, this.#plans)) yield { do: "check-networks", plans };
     this.#plans = plans;
@@ -131,7 +135,7 @@ class NetworkCheck {
   }
 
   #judge(
-    { subnet, interface: card, address, cards, isOnlyForBgp }: Attachment,
+    { subnet, interface: card, address, cards, isOnlyReported }: Attachment,
     others: readonly OtherNode[],
     view: NetworksView,
   ): NetworkState {
@@ -159,23 +163,27 @@ class NetworkCheck {
     const onCard = this.#states.filter((each) => hasAddress && each.interface === card);
     const withGateway = onCard.filter(({ gateway }) => gateway !== "none");
     const cardFaults = withGateway.flatMap(({ fault, sparedFault }) => fault ?? sparedFault ?? []);
-    const isCardWorking = withGateway.some(({ link }) => link === "works");
+    const otherSubnets = withGateway.filter((each) => each.subnet !== subnet);
     const evidence = {
       own: isAlone ? { ...untested, load: own.load } : own,
       hasAddress,
       others,
       cardFaults,
-      isCardWorking,
-      isCardFull: onCard.some(({ link, loadFault }) => link === "lossy" && loadFault === "packet-loss"),
+      isCardWorking: otherSubnets.some(({ link }) => link === "works"),
+      isCardLossy: otherSubnets.some(({ link, loadFault }) => link === "lossy" && loadFault),
       confirmMs,
       noticeMs,
     };
     verdict.judge(evidence, view.now.steadyMs);
     // Others excuse lost path probes while a link loses some packets. A quiet node that hears nobody loses all of them.
-    const isDeaf = view.isIsolated && !own.load && (own.link === "doubtful" || own.link === "lossy");
+    const isQuiet = (own.load?.receivedBitsPerSecond ?? 0) <= quietBitsPerSecond;
+    const isDeaf = view.isIsolated && isQuiet && (own.link === "doubtful" || own.link === "lossy");
     const result = { link: isDeaf ? "untested" : own.link, gateway: own.gateway } as const;
-    if (isOnlyForBgp)
-      return { subnet, interface: card, address, ...result, loadFault: verdict.finding.loadFault };
+    if (isOnlyReported) {
+      const { loadFault, fault } = verdict.finding;
+      const sparedFault = fault === "no-gateway" ? fault : undefined;
+      return { subnet, interface: card, address, ...result, loadFault, sparedFault };
+    }
 
     const isAwaited = (other: OtherNode): boolean =>
       other.link === "works" &&
@@ -196,13 +204,12 @@ class NetworkCheck {
     const { subnet, interface: card, fault } = state;
     const hasLeft = this.#states.some((each) => each.subnet === subnet && each.fault);
     if (!sparesConnections || hasLeft) return state;
-    const spared = (sparedFault: LoadFault): NetworkState => ({ ...state, fault: undefined, sparedFault });
-    // TCP connections survive packet loss, and those within the subnet need no gateway.
-    if (fault === "packet-loss" || (fault === "no-gateway" && this.#lanClients.isServing(card)))
-      return spared(fault);
+    const spared: NetworkState = { ...state, fault: undefined, sparedFault: "no-gateway" };
+    // Connections within the subnet need no gateway.
+    if (fault === "no-gateway" && this.#lanClients.isServing(card)) return spared;
     // If all other nodes lose packets themselves, their silence shows only that the gateway is silent too.
     if (fault === "unreachable" && state.gateway === "silent" && !others.some(({ link }) => link === "works"))
-      return spared("no-gateway");
+      return spared;
     return state;
   }
 
@@ -235,19 +242,18 @@ class NetworkCheck {
   }
 }
 
-/** Lists the subnet if its card is busy and loses requests, or has a fault that began so. */
-function loadedNetworkOf(
+/** Lists the subnet if its card loses requests, or still counts as lossy. `others` are the nodes that could take its addresses. */
+function lossIn(
   { subnet, interface: card, loadFault }: NetworkState,
-  own: LinkResult,
+  result: LinkResult,
   others: readonly OtherNode[],
-): LoadedNetwork[] {
-  const isLosing = own.link === "doubtful" || own.link === "lossy";
-  const isSuspect = own.load !== undefined && (isLosing || own.gateway === "silent");
-  if (card === undefined || !(isSuspect || loadFault)) return [];
+): NetworkWithLoss[] {
+  const isLosing = result.link === "doubtful" || result.link === "lossy";
+  if (card === undefined || !(isLosing || loadFault)) return [];
   // A full link sometimes works for a moment.
   const hasBetterNode =
-    isOutdone(own, others) && others.some((other) => other.link === "works" && !other.loadFault);
-  return [{ subnet, interface: card, load: own.load, loadFault, isLosing, hasBetterNode }];
+    isOutdone(result, others) && others.some((other) => other.link === "works" && !other.loadFault);
+  return [{ subnet, interface: card, result, isConfirmed: loadFault !== undefined, isLosing, hasBetterNode }];
 }
 
 /** Lists the nodes in the order of their names, beginning after this one, so that each node is asked by as many others as it asks. */
@@ -268,7 +274,7 @@ function otherNodesIn(
 }
 
 function planFor(
-  { subnet, cards, gateways, address, isOnlyForBgp }: Attachment,
+  { subnet, cards, gateways, address }: Attachment,
   { fault }: NetworkState,
   others: readonly OtherNode[],
   everyMs: number,
@@ -287,7 +293,6 @@ function planFor(
     subnet,
     cards,
     gateways,
-    isOnlyUnderLoad: isOnlyForBgp,
     nodes: asked.map((other) => ({ address: other.address, mac: macOf(other) })),
     everyMs: fault === "not-connected" ? restEveryMs.notConnected : everyMs,
     gatewayEveryMs: Math.max(

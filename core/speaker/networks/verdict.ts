@@ -6,14 +6,15 @@
  * node has done better for longer than it needs to notice. For example, the gateway fails at 0 s. node1 finds it silent at 4 s,
  * while node2 still reports that it answers. node2 finds it silent at 7 s, which ends node1's wait, and no address moves.
  *
- * Loss on a busy card may be nobody's fault, because a full link loses packets too. It is therefore a finding of its own.
+ * Packet loss is a finding of its own, because the traffic may cause it (core/cluster/lossy_cards.ts).
  */
 import type { NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
-import { dampingAfterRelapse, lossLastsMs, relapseWithinMs, type SteadyMs } from "#core/time/mod.ts";
+import { isMuchHigher, rateOf } from "#core/load/mod.ts";
+import { dampingAfterRelapse, relapseWithinMs, type SteadyMs } from "#core/time/mod.ts";
 
-/** A card that is still busy must work for this long before its quiet addresses return, because TCP's losses come and go. */
+/** A card that still has the traffic of its loss must work for this long before its quiet addresses return, because TCP's losses come and go. */
 const busyHoldMs = 60_000;
 
 export interface Evidence {
@@ -23,10 +24,9 @@ export interface Evidence {
   readonly others: readonly NetworkState[];
   /** The faults of the same card in the subnets that have a gateway. An IPv6 subnet often has no gateway that could tell two nodes apart. */
   readonly cardFaults: readonly NetworkFault[];
-  /** Whether the same card works in a subnet that has a gateway. */
+  /** Whether the same card works, and whether it is known to lose packets, in another subnet that has a gateway. */
   readonly isCardWorking: boolean;
-  /** Whether the same card has been found full in a subnet, and still loses requests there. */
-  readonly isCardFull: boolean;
+  readonly isCardLossy: boolean;
   /** How long a new fault must last. */
   readonly confirmMs: number;
   /** How long the other nodes need to notice a change. */
@@ -46,8 +46,8 @@ export class NetworkVerdict {
   #pending: { readonly kind: string; readonly since: SteadyMs } | undefined;
   #holdMs = 0;
   #recoveredAt: SteadyMs = -Infinity;
-  /** The present fault does not end before this time. */
-  #lastsUntil: SteadyMs = -Infinity;
+  /** The card's highest traffic during its present packet loss. */
+  #rateOfLoss = 0;
 
   /** Whether a new fault of this node counts as soon as it has lasted. */
   get isFaultPending(): boolean {
@@ -58,6 +58,7 @@ export class NetworkVerdict {
     this.hasWorked ||= evidence.own.link === "works";
     this.#hadGateway ||= evidence.own.gateway === "answers";
     const next = this.#supportedBy(evidence);
+    if (next.loadFault) this.#rateOfLoss = Math.max(this.#rateOfLoss, rateOf(evidence.own.load));
     this.changesAt = Infinity;
     if (isEqual(next, this.finding)) {
       this.#pending = undefined;
@@ -66,32 +67,26 @@ export class NetworkVerdict {
     // Heavy loss looks like another fault now and then, which must not restart the wait.
     const kind = Object.keys(next).join();
     if (this.#pending?.kind !== kind) this.#pending = { kind, since: now };
-    const dueAt = Math.max(
-      this.#pending.since + this.#waitFor(next, evidence),
-      next.fault ? -Infinity : this.#lastsUntil,
-    );
+    const dueAt = this.#pending.since + this.#waitFor(next, evidence);
     if (now < dueAt) this.changesAt = dueAt;
     else this.#adopt(next, now);
   }
 
-  #supportedBy({ own, hasAddress, others, cardFaults, isCardWorking, isCardFull }: Evidence): Finding {
+  #supportedBy(evidence: Evidence): Finding {
+    const { own, hasAddress, others, cardFaults } = evidence;
     const { fault, loadFault } = this.finding;
     if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     // This finding moves no address, so it need not outlast every lucky streak.
     if (this.finding.sharedFault === "packet-loss" && own.hasStoppedLosing) return {};
-    const found = faultIn(own, hasAddress);
-    // Without a gateway, the neighbours may be the ones that lose packets. A bad cable would lose them in the other subnet too.
-    const mayBeOverloaded = own.isUnderLoad && isOutdone(own, others);
-    if (found === "packet-loss" && own.gateway === "none" && isCardWorking && !mayBeOverloaded) return {};
-    if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
-      if (found === "packet-loss" || isCardFull) return { loadFault: "packet-loss" };
-      if (loadFault && own.link === "doubtful") return { loadFault };
-      if (found === "no-gateway" && isOutdone(own, others)) return { loadFault: found };
+    const found = faultIn(evidence);
+    if (!found || found === "packet-loss") {
+      // A router that only a static route names is not tested, but is usually the gateway of the card's other subnet.
+      if (own.gateway === "none" && cardFaults.includes("no-gateway")) return { fault: "no-gateway" };
+      if (own.gateway === "untested" && (fault === "no-gateway" || (fault && !found))) return { fault };
     }
-    // A router that only a static route names is not tested, but is usually the gateway of the card's other subnet.
-    if (!found && own.gateway === "none" && cardFaults.includes("no-gateway")) return { fault: "no-gateway" };
-    if (!found) return fault && own.gateway === "untested" ? { fault } : {};
+    if (this.#losesPackets(found, evidence)) return { loadFault: "packet-loss" };
+    if (!found || (found === "packet-loss" && own.gateway === "none" && evidence.isCardWorking)) return {};
     // If the other nodes fail later, moving the addresses back would help nobody.
     if (found === fault || isOutdone(own, others)) return { fault: found };
     if (own.gateway === "none") {
@@ -103,16 +98,29 @@ export class NetworkVerdict {
     return isNew && hasAddress ? { sharedFault: found } : {};
   }
 
-  #waitFor(next: Finding, { own, cardFaults, confirmMs, noticeMs }: Evidence): number {
+  #losesPackets(
+    found: NetworkFault | undefined,
+    { own, others, isCardWorking, isCardLossy }: Evidence,
+  ): boolean {
+    if (found === "no-carrier" || found === "no-gateway") return false;
+    if (isCardLossy || (this.finding.loadFault && own.link === "doubtful")) return true;
+    // Without a gateway, the neighbours may be the ones that lose packets. The card would lose them in its other subnet too.
+    if (found !== "packet-loss" || (own.gateway === "none" && isCardWorking)) return false;
+    // The traffic of a card is worth reporting even if no node does better.
+    return this.finding.loadFault !== undefined || own.load !== undefined || isOutdone(own, others);
+  }
+
+  #waitFor(next: Finding, { own, cardFaults, isCardLossy, confirmMs, noticeMs }: Evidence): number {
     // After a loss on all nodes has ended, the results of some nodes show it for longer than those of others.
-    if (own.hasStoppedLosing && !hasOwnFault(this.finding))
-      return next.fault || next.sharedFault ? Infinity : 2 * noticeMs;
+    if (own.hasStoppedLosing && !hasOwnFault(this.finding) && !next.fault)
+      return next.loadFault || next.sharedFault ? Infinity : 2 * noticeMs;
     // The other subnet's verdict has waited already.
     if (next.fault && own.gateway === "none" && cardFaults.includes(next.fault)) return 0;
     if (next.fault) return this.finding.fault ? noticeMs : confirmMs;
-    if (next.loadFault) return this.finding.loadFault ? noticeMs : confirmMs;
+    if (next.loadFault) return isCardLossy ? 0 : noticeMs;
     if (next.sharedFault) return 2 * noticeMs;
-    if (this.finding.loadFault) return Math.max(this.#holdMs, own.load ? busyHoldMs : 0);
+    const isStillBusy = own.load && !isMuchHigher(this.#rateOfLoss, rateOf(own.load));
+    if (this.finding.loadFault) return Math.max(this.#holdMs, isStillBusy ? busyHoldMs : 0);
     return this.finding.fault ? this.#holdMs : noticeMs;
   }
 
@@ -120,7 +128,7 @@ export class NetworkVerdict {
     if (hasOwnFault(this.finding) && !hasOwnFault(next)) this.#recoveredAt = now;
     if (hasOwnFault(next) && !hasOwnFault(this.finding))
       this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? dampingAfterRelapse(this.#holdMs) : 0;
-    this.#lastsUntil = next.fault === "packet-loss" ? now + lossLastsMs : -Infinity;
+    if (!next.loadFault) this.#rateOfLoss = 0;
     this.finding = next;
     this.#pending = undefined;
   }
@@ -135,10 +143,12 @@ export function hasOwnFault({
   return (fault ?? loadFault ?? sparedFault) !== undefined;
 }
 
-function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): NetworkFault | undefined {
+function faultIn({ own: { link, gateway }, hasAddress, others }: Evidence): NetworkFault | undefined {
   if (!hasAddress) return link === "unreachable" ? "not-connected" : undefined;
   if (link === "no-carrier" || link === "unreachable") return link;
-  if (link === "lossy") return "packet-loss";
+  // A gateway that is silent for all nodes moves nothing, so the loss matters more.
+  const isLossWorse = gateway !== "silent" || !others.some((other) => other.gateway === "answers");
+  if (link === "lossy" && isLossWorse) return "packet-loss";
   return gateway === "silent" ? "no-gateway" : undefined;
 }
 
@@ -152,7 +162,7 @@ export function isOutdone(own: NetworkResult, others: readonly NetworkState[]): 
 function doesBetter(other: NetworkState, own: NetworkResult): boolean {
   if (own.link === "no-carrier") return !other.fault;
   if (own.link === "unreachable") return other.link === "works" || other.link === "lossy";
+  if (own.gateway === "silent" && other.gateway === "answers") return true;
   if (other.link !== "works") return false;
-  if (own.link === "lossy") return other.gateway !== "silent" || own.gateway === "silent";
-  return other.gateway === "answers";
+  return own.link === "lossy" && (other.gateway !== "silent" || own.gateway === "silent");
 }

@@ -10,12 +10,12 @@ const lossy = { link: "lossy", gateway: "answers" };
 function node(hasAddress = true) {
   const verdict = new NetworkVerdict();
   let now = 0;
-  return (seconds: number, own: object, other: object, cardFaults = [], isCardFull = false) => {
+  return (seconds: number, own: object, other: object, cardFaults = [], isCardLossy = false) => {
     const evidence = {
       own,
       others: [other],
       cardFaults,
-      isCardFull,
+      isCardLossy,
       hasAddress,
       confirmMs: 5_000,
       noticeMs: 5_000,
@@ -38,10 +38,8 @@ test.each(faults)(
   (fault, result) => {
     const pass = node();
     expect(pass(4, result, works)).toEqual({});
-    expect(pass(1, result, works)).toEqual({ fault });
-    // After loss, the addresses stay away until the next node would have found the same loss.
-    if (fault === "packet-loss") expect(pass(39, works, works)).toEqual({ fault });
-    expect(pass(fault === "packet-loss" ? 1 : 0, works, works)).toEqual({});
+    expect(pass(1, result, works)).toEqual(fault === "packet-loss" ? { loadFault: fault } : { fault });
+    expect(pass(0, works, works)).toEqual({});
   },
 );
 
@@ -63,8 +61,8 @@ test("two nodes without a gateway are told apart by the same card's other subnet
   const [faulty, healthy] = [node(), node()];
   healthy(1, works, works);
   expect(healthy(10, result, result)).toEqual({ sharedFault: "packet-loss" });
-  expect(faulty(5, result, result, ["packet-loss"])).toEqual({ fault: "packet-loss" });
-  expect(healthy(5, result, { ...result, fault: "packet-loss" })).toEqual({});
+  expect(faulty(5, result, result, [], true)).toEqual({ loadFault: "packet-loss" });
+  expect(healthy(5, result, { ...result, loadFault: "packet-loss" })).toEqual({});
 });
 
 test("a network in which no node ever gets an answer has no fault", () => {
@@ -94,36 +92,36 @@ test("a subnet without a known gateway follows the gateway of the card's other s
   expect(pass(0, result, result)).toEqual({});
 });
 
-const busy = { isUnderLoad: true, load: { receivedBitsPerSecond: 1e8, sentBitsPerSecond: 0 } };
+const busy = { load: { receivedBitsPerSecond: 1e8, sentBitsPerSecond: 0 } };
 
-test("loss on a busy card is no fault, with or without another node that does better", () => {
-  for (const other of [works, lossy])
-    expect(node()(5, { ...lossy, ...busy }, other)).toEqual({ loadFault: "packet-loss" });
-  expect(node()(5, { ...noGateway, ...busy }, works)).toEqual({ loadFault: "no-gateway" });
+test.each(faults)("ordinary traffic does not change the verdict about %s", (_, result) => {
+  expect(node()(5, { ...result, ...busy }, works)).toEqual(node()(5, result, works));
 });
 
-test("a card that is full in one subnet is full in its others", () => {
-  expect(node()(5, { ...works, ...busy }, works, [], true)).toEqual({ loadFault: "packet-loss" });
-  expect(node()(5, { ...cutOff, ...busy }, works, [], true)).toEqual({ loadFault: "packet-loss" });
-  expect(node()(5, works, works, [], true)).toEqual({});
+test("the loss of a busy card is reported even if no node does better", () => {
+  expect(node()(5, { ...lossy, ...busy }, lossy)).toEqual({ loadFault: "packet-loss" });
 });
 
-test("a busy card that reaches nobody has a fault", () => {
-  expect(node()(5, { ...cutOff, ...busy }, works)).toEqual({ fault: "unreachable" });
+test("a card that loses packets in one subnet loses them in its others", () => {
+  for (const result of [works, cutOff])
+    expect(node()(0, result, works, [], true)).toEqual({ loadFault: "packet-loss" });
 });
 
-test("a lossy card keeps its fault when traffic comes", () => {
+test("a card that has lost its gateway keeps that fault when it also loses packets", () => {
   const pass = node();
-  pass(5, lossy, works);
-  expect(pass(60, { ...lossy, ...busy }, works)).toEqual({ fault: "packet-loss" });
+  pass(5, noGateway, works);
+  for (const gateway of ["silent", "untested"])
+    expect(pass(60, { ...lossy, ...busy, gateway }, works)).toEqual({ fault: "no-gateway" });
+  expect(pass(5, { ...lossy, ...busy }, works)).toEqual({ loadFault: "packet-loss" });
 });
 
-test("an overload ends with the load, or after a minute without loss", () => {
-  const [ended, lighter] = [node(), node()];
-  for (const pass of [ended, lighter]) pass(5, { ...lossy, ...busy }, works);
-  expect(ended(0, works, works)).toEqual({});
-  expect(lighter(59, { ...works, ...busy }, works)).toEqual({ loadFault: "packet-loss" });
-  expect(lighter(1, { ...works, ...busy }, works)).toEqual({});
+test("packet loss ends with the traffic that came with it, or after a minute without loss", () => {
+  const [ended, lasting] = [node(), node()];
+  for (const pass of [ended, lasting]) pass(5, { ...lossy, ...busy }, works);
+  const ordinary = { load: { receivedBitsPerSecond: 2e7, sentBitsPerSecond: 0 } };
+  expect(ended(0, { ...works, ...ordinary }, works)).toEqual({});
+  expect(lasting(59, { ...works, ...busy }, works)).toEqual({ loadFault: "packet-loss" });
+  expect(lasting(1, { ...works, ...busy }, works)).toEqual({});
 });
 
 test("two nodes without a gateway do not blame each other because their results differ by chance", () => {
@@ -147,7 +145,7 @@ test("loss in a subnet without a gateway is no fault while the same card works w
     verdict.judge(evidence, 0);
     return verdict.finding;
   };
-  expect([findingOf(true), findingOf(false)]).toEqual([{}, { fault: "packet-loss" }]);
+  expect([findingOf(true), findingOf(false)]).toEqual([{}, { loadFault: "packet-loss" }]);
 });
 
 test("a loss that has ended is no fault, although the other node's result recovers first", () => {
@@ -155,7 +153,7 @@ test("a loss that has ended is no fault, although the other node's result recove
   expect(pass(3, lossy, lossy)).toEqual({});
   expect(pass(30, { ...lossy, hasStoppedLosing: true }, works)).toEqual({});
   // A lucky streak has not restarted the wait.
-  expect(pass(0, lossy, works)).toEqual({ fault: "packet-loss" });
+  expect(pass(0, lossy, works)).toEqual({ loadFault: "packet-loss" });
 });
 
 test("a loss on all nodes is no longer reported ten seconds after it has ended", () => {

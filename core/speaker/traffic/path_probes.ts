@@ -8,7 +8,7 @@
  * paths in use, and all nodes test a gateway that one of them reports as blocked.
  */
 
-import { isOverloaded, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
+import { hasLossyCard, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
 import { type Family, formatPrefix, hostPrefix, type Prefix, parseAddress } from "#core/net/mod.ts";
@@ -300,7 +300,7 @@ class PathProbes {
     if (!isProbed) path.contradictions = 0;
     // A flood loses the probes for some seconds before its node reports it.
     const isJustBlocked = path.isWorking === false && path.losses < 2 * resultsToChange;
-    if (path.hasWorked && ((isLossy && isJustBlocked) || [own, to].some((each) => isOverloaded(each)))) {
+    if (path.hasWorked && ((isLossy && isJustBlocked) || [own, to].some(hasLossyCard))) {
       if (!path.isWorking) path.contradictions = path.losses;
       path.isWorking = true;
     }

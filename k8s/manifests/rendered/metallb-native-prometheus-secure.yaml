@@ -3176,11 +3176,11 @@ spec:
         severity: warning
     - alert: MetalLBLinkFull
       annotations:
-        description: 'Services on this link lose requests. Limit the traffic, spread
-          it over several nodes, or use a faster link. Run this first: metallb status
-          --namespace metallb-system'
+        description: 'Services on this link lose requests. The link is full, or its
+          cable is faulty. The command says what was measured, and what to check.
+          Run this first: metallb status --namespace metallb-system'
         runbook_url: docs/overload.md
-        summary: 'The link of {{ $labels.node }} on {{ $labels.interface }} is full:
+        summary: '{{ $labels.interface }} of {{ $labels.node }} loses packets while
           {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the
           card{{ end }} carries {{ humanize $value }}bit/s'
       expr: max by (node, interface, ip, service) (metallb_controller_full_link_address_bits_per_second)

@@ -116,8 +116,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.node }} 노드의 {{ $labels.interface }} 링크가 포화 상태입니다. {{ if $labels.ip }}{{ $labels.ip }}({{ $labels.service }}) 주소{{ else }}카드{{ end }}의 전송률은 {{ humanize $value }}bit/s입니다"
-          description: "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 트래픽을 제한하거나 여러 노드로 분산하거나 더 빠른 링크를 사용하세요. 먼저 실행할 명령: metallb status --namespace metallb-system"
+          summary: "{{ $labels.node }} 노드의 {{ $labels.interface }} 인터페이스가 패킷을 잃습니다. {{ if $labels.ip }}{{ $labels.ip }}({{ $labels.service }}) 주소{{ else }}카드{{ end }}의 전송률은 {{ humanize $value }}bit/s입니다"
+          description: "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 링크가 포화되었거나 케이블이 불량입니다. 명령이 측정한 값과 확인할 곳을 알려 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
           runbook_url: docs/ko/overload.md
       - alert: MetalLBTwoAnnouncers
         expr: count by (ip) (max by (ip, node) (metallb_speaker_announced{protocol="layer2"})) > 1

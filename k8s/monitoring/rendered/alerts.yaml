@@ -116,8 +116,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The link of {{ $labels.node }} on {{ $labels.interface }} is full: {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s"
-          description: "Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link. Run this first: metallb status --namespace metallb-system"
+          summary: "{{ $labels.interface }} of {{ $labels.node }} loses packets while {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s"
+          description: "Services on this link lose requests. The link is full, or its cable is faulty. The command says what was measured, and what to check. Run this first: metallb status --namespace metallb-system"
           runbook_url: docs/overload.md
       - alert: MetalLBTwoAnnouncers
         expr: count by (ip) (max by (ip, node) (metallb_speaker_announced{protocol="layer2"})) > 1

@@ -90,7 +90,7 @@ export const announcementsKo = {
   "announce.not-connected":
     "{node} 노드에는 {subnet} 서브넷에 연결된 카드가 없습니다. 그 서브넷에서 동작하는 노드가 우선합니다",
   "announce.overloaded":
-    "{node} 노드의 {subnet} 서브넷 링크가 포화 상태이고 이 주소의 트래픽은 적습니다. 다른 노드가 우선합니다",
+    "{node} 노드가 {subnet} 서브넷에서 패킷을 잃고 있고 이 주소의 트래픽은 적습니다. 다른 노드가 우선합니다",
   "announce.no-further-address":
     "{node} 노드는 {subnet} 서브넷 링크가 포화 상태이므로 다른 노드의 주소를 넘겨받지 않습니다",
   "announce.fault-followed":

@@ -8,7 +8,7 @@
 import type { Link } from "#core/l2/mod.ts";
 import { CardLoads } from "#core/load/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { cardBytes } from "#io/mod.ts";
+import { cardCounters } from "#io/mod.ts";
 
 /** The longest silence of the router that a session outlasts. */
 const silenceMaxMs = 10_000;
@@ -26,13 +26,13 @@ export class FullLinks {
   }
 
   packetReceived(now: SteadyMs): void {
-    if (now >= this.#loads.readAt + readEveryMs) this.#loads.update(cardBytes(), now);
+    if (now >= this.#loads.readAt + readEveryMs) this.#loads.update(cardCounters(), now);
   }
 
   /** Returns until when a session waits whose detection time is over, or undefined if it ends now. */
   waitsUntil(last: { interfaceIndex: number; at: SteadyMs }, now: SteadyMs): SteadyMs | undefined {
     if (now >= last.at + silenceMaxMs) return undefined;
-    if (now >= this.#loads.readAt + lookEveryMs / 2) this.#loads.update(cardBytes(), now);
+    if (now >= this.#loads.readAt + lookEveryMs / 2) this.#loads.update(cardCounters(), now);
     const card = this.#links.find(({ index }) => index === last.interfaceIndex);
     return card && this.#loads.isReceiving(card.name) ? now + lookEveryMs : undefined;
   }

@@ -4,7 +4,7 @@ import { CardLoads } from "#core/load/mod.ts";
 import { prefixOfText } from "#core/net/mod.ts";
 import type { DataPlaneEvent, NetworkPlan } from "#core/speaker/mod.ts";
 import { checkSlackMs, type SteadyMs } from "#core/time/mod.ts";
-import { cardBytes, type DefaultRoute, defaultRoutes } from "#io/mod.ts";
+import { cardCounters, type DefaultRoute, defaultRoutes } from "#io/mod.ts";
 import type { WorkerFeature } from "../features.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
@@ -16,12 +16,12 @@ import { SubnetCheck } from "./subnet_check.ts";
  */
 const doubtEveryMs = 250;
 /**
- * The time between two requests once a quiet card has been found to lose packets. The cause may be a device that limits the rate of ARP or
+ * The time between two requests once a card has been found to lose packets. The cause may be a device that limits the rate of ARP or
  * NDP. At the higher rate, the check would keep that limit exceeded, and the node's answers to clients would be dropped too.
- * At this rate, the check still sees a recovery within the 40 s for which packet loss counts anyway.
+ * At this rate, the check still sees a recovery within 40 s.
  */
 const lossyEveryMs = 400;
-/** For the same reason, a quiet card in doubt waits this long after an answer. A longer time would find a loss of 30% too late. */
+/** For the same reason, a card in doubt waits this long after an answer. A longer time would find a loss of 30% too late. */
 const answeredEveryMs = 300;
 /** How often the default gateways are read. They are also read as soon as one falls silent, because it may have been replaced. */
 const routesEveryMs = 60_000;
@@ -102,13 +102,11 @@ export class NetworkDriver implements WorkerFeature {
   #step(check: SubnetCheck, now: SteadyMs): void {
     const before = check.result;
     if (now >= this.#loads.readAt + (check.isSteady ? loadEveryMs.steady : loadEveryMs.inDoubt))
-      this.#loads.update(cardBytes(), now);
+      this.#loads.update(cardCounters(), now);
     check.step(this.#loads, now);
     const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
-    const { link, isUnderLoad } = check.result;
-    const quietMs = link === "lossy" ? lossyEveryMs : check.wasAnswered ? answeredEveryMs : 0;
-    const leastMs = isUnderLoad ? 0 : quietMs;
+    const leastMs = check.result.link === "lossy" ? lossyEveryMs : check.wasAnswered ? answeredEveryMs : 0;
     check.dueAt =
       now + (check.isSteady ? check.plan.everyMs : Math.max(leastMs, doubtEveryMs * inDoubt.length));
     if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;

@@ -7,7 +7,7 @@ import {
   readNeighbourFrame,
   unicastRequest,
 } from "#core/l2/mod.ts";
-import { type CardLoad, type CardLoads, isSimilarRate } from "#core/load/mod.ts";
+import { type CardLoad, type CardLoads, isMuchHigher, isSimilarLoad, rateOf } from "#core/load/mod.ts";
 import {
   formatAddress,
   type IpAddress,
@@ -22,6 +22,7 @@ import {
 import type { NetworkPlan } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
+  cardSpeed,
   type DefaultRoute,
   neighbourEtherTypes,
   PacketSocket,
@@ -30,6 +31,7 @@ import {
   waitingFrames,
 } from "#io/mod.ts";
 import type { UsableLink } from "../port_protocol.ts";
+import { GatewayFrames } from "./gateway_frames.ts";
 
 const gatewaysMax = 2;
 const framesPerRead = 256;
@@ -47,6 +49,8 @@ interface Target {
   askedAt: SteadyMs;
   /** The request for a neighbour that has answered. Other hosts of the subnet do not receive it. */
   unicast?: { readonly card: Card; readonly frame: Uint8Array };
+  /** The other frames of a gateway that has answered. */
+  frames?: GatewayFrames;
 }
 
 /** Sends the requests of the network check in one subnet, and reads the answers. Its sockets are read only at its own ticks. */
@@ -59,6 +63,8 @@ export class SubnetCheck {
   dueAt: SteadyMs = -Infinity;
   readonly #cards: Card[] = [];
   #targets = new Map<string, Target>();
+  /** The card's traffic at the last answer. */
+  #rateAtAnswer = Infinity;
 
   constructor(
     public plan: NetworkPlan,
@@ -98,6 +104,7 @@ export class SubnetCheck {
     for (const address of this.#gateways(routes)) add(address, true);
     if (new Set(before.keys()).symmetricDifference(this.#targets).size === 0) return;
     this.dueAt = -Infinity;
+    for (const [text, { frames }] of before) if (!this.#targets.has(text)) frames?.close();
     for (const { socket, link } of this.#cards)
       socket.attach(unicastNeighbourFilter(link.index, this.subnet.address.family, this.#addresses()));
   }
@@ -105,51 +112,49 @@ export class SubnetCheck {
   /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
   step(loads: CardLoads, now: SteadyMs): void {
     const load = this.#loadOf(loads);
-    const isBusy = load !== undefined;
-    if (this.plan.isOnlyUnderLoad && !isBusy) {
-      this.#rest();
-      return;
-    }
     this.wasAnswered = false;
     for (const card of this.#cards) this.#read(card);
+    if (this.wasAnswered) this.#rateAtAnswer = rateOf(load);
     const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
     const neighbours = targets.map(({ neighbour }) => neighbour);
-    this.result = { ...judgeLink(neighbours, this.result, isBusy), load };
-    this.isSteady =
-      !this.plan.staysInDoubt && this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
+    // Only traffic can fill the way to a gateway.
+    for (const { neighbour, frames } of targets)
+      if (frames?.hasHeard(load !== undefined && neighbour.lostInARow > 0)) neighbour.heard();
+    const traffic = isMuchHigher(rateOf(load), this.#rateAtAnswer) ? "risen" : load ? "busy" : "quiet";
+    const result = judgeLink(neighbours, this.result, traffic);
+    this.result = { ...result, load, ...(result.link === "lossy" && this.#stateOfCard(loads)) };
+    const isLosing = result.link === "lossy" || result.link === "doubtful";
+    this.isSteady = !this.plan.staysInDoubt && !isLosing && neighbours.every(({ isSteady }) => isSteady);
     const isSpared = ({ neighbour, askedAt }: Target): boolean =>
       this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
     const [first, ...others] = targets
       .filter((each) => !isSpared(each))
       .sort((a, b) => (a.askedAt < b.askedAt ? -1 : 1));
-    if (first) this.#ask(first, isBusy, now);
-    for (const target of others) if (target.askedAt === -Infinity) this.#ask(target, isBusy, now);
+    if (first) this.#ask(first, now);
+    for (const target of others) if (target.askedAt === -Infinity) this.#ask(target, now);
   }
 
   close(): void {
     for (const { socket } of this.#cards.splice(0)) socket.close();
-    for (const target of this.#targets.values()) target.unicast = undefined;
+    for (const target of this.#targets.values()) {
+      target.unicast = undefined;
+      target.frames?.close();
+    }
   }
 
-  /** Forgets the results, because they would be out of date when the card is busy again. */
-  #rest(): void {
-    if (this.isSteady && this.result.link === "untested") return;
-    for (const target of this.#targets.values())
-      Object.assign(target, { neighbour: new Neighbour(target.neighbour.isGateway), askedAt: -Infinity });
-    this.result = { link: "untested", gateway: "untested" };
-    this.isSteady = true;
+  #stateOfCard(loads: CardLoads): Pick<LinkResult, "speedBitsPerSecond" | "hasErrors"> {
+    const [{ name } = { name: "" }] = this.links;
+    // A driver may ask its hardware for the speed, so that is read only when the loss begins.
+    const speedBitsPerSecond =
+      this.result.link === "lossy" ? this.result.speedBitsPerSecond : cardSpeed(name);
+    return { speedBitsPerSecond, hasErrors: loads.hasErrors(name) || undefined };
   }
 
   /** Keeps the last load unless it has changed much, because each new result wakes the main thread. */
   #loadOf(loads: CardLoads): CardLoad | undefined {
     const [load] = this.links.flatMap(({ name }) => loads.of(name) ?? []);
     const last = this.result.load;
-    const isSimilar =
-      load &&
-      last &&
-      isSimilarRate(load.receivedBitsPerSecond, last.receivedBitsPerSecond) &&
-      isSimilarRate(load.sentBitsPerSecond, last.sentBitsPerSecond);
-    return isSimilar ? last : load;
+    return load && last && isSimilarLoad(load, last) ? last : load;
   }
 
   #addresses(): IpAddress[] {
@@ -174,10 +179,10 @@ export class SubnetCheck {
       .slice(0, gatewaysMax);
   }
 
-  #ask(target: Target, isBusy: boolean, now: SteadyMs): void {
+  #ask(target: Target, now: SteadyMs): void {
     // The neighbour may have another MAC now.
     if (target.neighbour.hasLost(1)) target.unicast = undefined;
-    target.neighbour.asked(isBusy);
+    target.neighbour.asked();
     target.askedAt = now;
     if (target.unicast) this.#send(target.unicast.card, target.unicast.frame, now);
     else for (const card of this.#cards) this.#send(card, requestFor(card, target), now);
@@ -197,6 +202,10 @@ export class SubnetCheck {
       if (!target || answer.mac !== (target.expectedMac ?? answer.mac)) continue;
       target.neighbour.answered();
       this.wasAnswered = true;
+      if (target.neighbour.isGateway && target.frames?.mac !== answer.mac) {
+        target.frames?.close();
+        target.frames = new GatewayFrames(card.link, answer.mac);
+      }
       target.unicast ??= { card, frame: unicastRequest(requestFor(card, target), answer.mac) };
     }
   }

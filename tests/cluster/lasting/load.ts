@@ -1,6 +1,6 @@
 /** Fills links of the real cluster. The programs and the queues are in the cluster's namespaces, so they also end with it. */
 import { join } from "node:path";
-import { type Load, linkBitsPerSecond } from "../../lasting/site.ts";
+import { type Load, linkBitsPerSecond, type Stream } from "../../lasting/site.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { webCommand } from "../harness/images.ts";
 import { narrowLinks, readQueues, widenLinks } from "./links.ts";
@@ -11,7 +11,7 @@ const programs = join(import.meta.dir, "traffic");
 const flowsPerLink = 128;
 /** Two cores can send about this much beside a cluster. A load that would need more gets narrower links. */
 const offeredBitsPerSecondMax = 200_000_000;
-/** A full link must stay well above the rate from which the product calls a card busy. */
+/** A full link must stay well above the ordinary traffic. */
 const linkBitsPerSecondMin = 20_000_000;
 
 const mounts = [
@@ -62,6 +62,18 @@ export async function startLoad(
     cluster.checkDaemons();
     for (const line of await describeFullQueues(cluster, linkRate, startedAt)) report(line);
   });
+  return undo.move();
+}
+
+export async function startStreams(cluster: Cluster, streams: readonly Stream[]): Promise<AsyncDisposable> {
+  await using undo = new AsyncDisposableStack();
+  for (const [index, { service, from, card, bitsPerSecond }] of streams.entries()) {
+    const name = `stream-${index}`;
+    undo.defer(() => cluster.stop(name));
+    const program = bun("stream.ts", service?.address ?? card.ipv4, `${bitsPerSecond}`);
+    await cluster.startDaemon(name, from?.machine ?? "client", program);
+  }
+  undo.defer(() => cluster.checkDaemons());
   return undo.move();
 }
 

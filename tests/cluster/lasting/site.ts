@@ -17,6 +17,7 @@ import {
   type Site,
   type States,
   type Status,
+  type Stream,
   type User,
 } from "../../lasting/site.ts";
 import { objectsOf, servicesOf, type WatchedService } from "../../lasting/workload.ts";
@@ -30,7 +31,7 @@ import { drainable } from "../harness/objects.ts";
 import { Terminal } from "../harness/terminal.ts";
 import { adminOf } from "./admin.ts";
 import { inflict } from "./damage.ts";
-import { loadContainer, loadPorts, loadVolumes, startLoad } from "./load.ts";
+import { loadContainer, loadPorts, loadVolumes, startLoad, startStreams } from "./load.ts";
 import { userOf } from "./user.ts";
 
 const connectionsPerService = 20;
@@ -122,6 +123,10 @@ export class ClusterSite implements Site {
 
   addLoad(load: Load): Promise<AsyncDisposable> {
     return startLoad(this.#cluster, load, (line) => console.log(`  ${this.installed.name}: ${line}`));
+  }
+
+  addStreams(streams: readonly Stream[]): Promise<AsyncDisposable> {
+    return startStreams(this.#cluster, streams);
   }
 
   async startClient(): Promise<Client> {

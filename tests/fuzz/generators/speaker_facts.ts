@@ -32,7 +32,6 @@ export const factsOf = (interfaces: { minLength?: number; maxLength: number }): 
     level: fc.nat(255),
     failingAddresses: fc.constant([]),
     networks: fc.constant([]),
-    takeovers: fc.constant([]),
   });
 export const macsOf = fc.array(
   fc.uint8Array({ minLength: 6, maxLength: 6 }).map((bytes) => macFromBytes(bytes)),

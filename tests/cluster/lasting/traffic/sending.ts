@@ -13,7 +13,7 @@ export interface StreamRequest {
 
 export const datagram: Buffer = Buffer.alloc(1_358);
 /** The size includes the headers of UDP, IPv4 and Ethernet. */
-const frameBits = 8 * (datagram.length + 42);
+export const frameBits: number = 8 * (datagram.length + 42);
 const chunk = Buffer.alloc(64 * 1_024);
 /** A connection that makes no progress for this time is reset, so that the client opens another. */
 const stallMs = 10_000;

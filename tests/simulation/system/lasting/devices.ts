@@ -63,7 +63,10 @@ function arpCache(lan: Lan, answersUnicast: boolean): FrameHook {
     const arp = decodeArp(frame);
     // The faults are defined between ports. A card reaches the switch if it reaches some other port.
     const others = [...lan.cards.values()].filter((card) => card !== from);
-    const witness = others.find((card) => lan.connects(from, card));
+    const shareTo = (card: Card): number => lan.switchedShare(from, card) * lan.switchedShare(card, from);
+    const [witness] = others
+      .filter((card) => lan.connects(from, card))
+      .sort((a, b) => shareTo(b) - shareTo(a));
     if (typeof arp === "string" || arp.senderAddress === 0 || !witness) return frame;
     const { nowMs } = lan.scheduler;
     cache.set(`${from.plug.subnet} ${arp.senderAddress}`, { mac: arp.senderMac, untilMs: nowMs + cacheMs });

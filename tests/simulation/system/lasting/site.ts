@@ -16,6 +16,7 @@ import {
   type Site,
   type States,
   type Status,
+  type Stream,
 } from "../../../lasting/site.ts";
 import { labelsOf, objectsOf, servicesOf, type WatchedService } from "../../../lasting/workload.ts";
 import { cardsOf, nodesOf, type Shape } from "../../../network/shapes.ts";
@@ -31,6 +32,7 @@ import { installation } from "../world/world.ts";
 import { addDevice } from "./devices.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
+import { startStreams } from "./streams.ts";
 import { type Connection, Traffic } from "./traffic.ts";
 import { SimulatedUser } from "./user.ts";
 
@@ -74,6 +76,7 @@ export class SimulatedSite implements Site {
     private readonly lan: Lan,
     private readonly network: Network,
     readonly settings: Settings,
+    private readonly isIdle = false,
   ) {
     const { shape } = network;
     const hostOf = (machine: string): Host => new Host(lan, machine, plugsOf(shape, machine));
@@ -164,6 +167,10 @@ export class SimulatedSite implements Site {
   async addLoad(load: Load): Promise<AsyncDisposable> {
     this.lan.scheduler.trace("operator", "starts the load");
     return new SimulatedLoad(this.lan, this.#traffic, load);
+  }
+
+  async addStreams(streams: readonly Stream[]): Promise<AsyncDisposable> {
+    return startStreams(this.lan, this.#traffic, this.isIdle ? [] : streams);
   }
 
   async startClient(): Promise<Client> {

@@ -65,6 +65,12 @@ export class Card {
     for (const notify of this.host.linkMonitors) notify();
   }
 
+  /** Passes the header of one of the frames that are only counted to the packet sockets. */
+  showFrameOf(sender: Card): void {
+    const header = Uint8Array.from([...macToBytes(this.mac), ...macToBytes(sender.outerMac), 0x08, 0x00]);
+    for (const receive of this.packetSockets) receive(header);
+  }
+
   receiveFrame(frame: Uint8Array): void {
     if (this.host.isDeaf && frame[0] & 1) return;
     for (const receive of this.packetSockets) receive(frame);

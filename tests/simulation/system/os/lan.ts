@@ -156,7 +156,7 @@ export class Lan {
 
   /** Whether frames can pass from one card to the other, even if some are lost. */
   connects(from: Card, to: Card): boolean {
-    return this.#switchedShare(from, to) > 0;
+    return this.switchedShare(from, to) > 0;
   }
 
   /** The time that the next IP packet takes; undefined if it is lost. */
@@ -166,7 +166,7 @@ export class Lan {
 
   /** The time that the next frame takes; undefined if it is lost. */
   frameMs(from: Card, to: Card): number | undefined {
-    return this.#timeFor(this.#switchedShare(from, to), from.host, to.host);
+    return this.#timeFor(this.switchedShare(from, to), from.host, to.host);
   }
 
   /** Hosts talk to each other's first cards, and to the router's card in their own subnet. */
@@ -174,13 +174,13 @@ export class Lan {
     if (from === to) return Number(from.hasPower);
     const { subnet } = (to.route ? from : to).eth0.plug;
     const out = from.cardIn(subnet);
-    if (out) return this.#switchedShare(out, to.cardIn(subnet));
+    if (out) return this.switchedShare(out, to.cardIn(subnet));
     const router = this.hosts.get(from.gateway);
     return this.#routedShare(from, router) * this.#routedShare(router, to);
   }
 
   /** The share of the frames that arrive. */
-  #switchedShare(from: Card, to: Card): number {
+  switchedShare(from: Card, to: Card): number {
     if (!from.host.hasPower || !to.host.hasPower || !from.hasCarrier || !to.hasCarrier) return 0;
     if (from.plug.subnet !== to.plug.subnet) return 0;
     for (const isCut of this.cuts) if (isCut(from.host, to.host)) return 0;

@@ -25,6 +25,7 @@ const overload = {
   subnets: [subnet],
   receivedBitsPerSecond: 98e6,
   sentBitsPerSecond: 2e6,
+  speedBitsPerSecond: 100e6,
   addresses: [{ address: busy, bitsPerSecond: 94e6 }],
 };
 const full = { facts: loaded, overloads: [overload] };
@@ -65,8 +66,8 @@ describe("a full link", () => {
     expect(reasonText(problem.why)).toBe(
       "the link of node1 is full: eth0 loses packets while it receives 98 Mbit/s and sends 2.0 Mbit/s. " +
         "The busiest address is 192.0.2.1 (Service video/stream) with 94 Mbit/s. " +
-        "It does not move, because it would fill the next link too. " +
-        "The layer 2 addresses with little traffic have left the node",
+        "A busy address does not move by itself, because it could take the loss along. " +
+        "Layer 2 addresses with little traffic avoid the node",
     );
     expect(healths(state)).toEqual(["announced", "answers"]);
     expect(overview(state).services).toMatchObject({ reachable: 2, answering: 1, losing: 1 });
@@ -117,7 +118,7 @@ describe("a full link", () => {
     const state = site({ node1 }, configOf("BGPAdvertisement", "bgp", {}));
     const { effect, why } = alarms(state).find(({ code }) => code === "network.overloaded");
     expect(effect?.losing).toBe(losing);
-    expect(reasonText(why)).toEndWith("The load moves no address and withdraws no BGP route");
+    expect(reasonText(why)).toEndWith("The loss moves no address and withdraws no BGP route");
   });
 
   test("harms a Service of which the node serves a share", () => {
@@ -146,12 +147,34 @@ describe("a full link", () => {
   });
 });
 
-test.each([
-  [[], "network.no-gateway"],
-  [[overload], "network.overloaded"],
-])("the silent gateway of a busy card with the overloads %j is reported as %s", (overloads, code) => {
-  const facts = { ...loaded, networks: [{ ...card, loadFault: "no-gateway" }] };
-  expect(alarms(bothOnNode1({ facts, overloads }))).toMatchObject([{ code }]);
+describe("a card that loses packets", () => {
+  const problemOf = (measured: object) =>
+    alarms(bothOnNode1({ facts: loaded, overloads: [{ ...overload, ...measured }] }))[0];
+
+  test.each([undefined, 1e9])("is not called full if it reports the speed %p", (speedBitsPerSecond) => {
+    const { code, why } = problemOf({ speedBitsPerSecond });
+    expect(code).toBe("network.packet-loss");
+    expect(reasonText(why)).toStartWith(
+      "interface eth0 of node1 loses many packets in 192.0.2.0/24. The card receives 98 Mbit/s and sends 2.0 Mbit/s. " +
+        "The busiest address is 192.0.2.1 (Service video/stream) with 94 Mbit/s",
+    );
+    expect(reasonText(why)).not.toMatch(/full|cable/);
+  });
+
+  test("has a faulty cable only if its error counters rise", () => {
+    const idle = { receivedBitsPerSecond: 0, sentBitsPerSecond: 0, addresses: [] };
+    expect(reasonText(problemOf(idle).why)).toContain("The card carries almost no traffic. Some layer 2");
+    expect(reasonText(problemOf({ ...idle, hasErrors: true }).why)).toContain(
+      "its cable or its switch port is faulty",
+    );
+  });
+
+  test("shows a tenant nothing about the traffic of another namespace", () => {
+    const state = bothOnNode1({ facts: loaded, overloads: [{ ...overload, speedBitsPerSecond: undefined }] });
+    const detail = visibleTo(tenantOf(state, ["shop"]), serviceDetail(state, "shop/web"));
+    expect(detail.problem.code).toBe("network.packet-loss");
+    expect(JSON.stringify(detail)).not.toMatch(/video|stream|192\.0\.2\.1\b|bit\/s/);
+  });
 });
 
 test.each([
