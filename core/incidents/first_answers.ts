@@ -3,7 +3,13 @@
  * ever been able to rely on it. A Service that cannot be checked counts as answering once it is announced and has no known problem.
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { presumedServices, reportedProofs, type ServiceVerdict } from "#core/report/mod.ts";
+import {
+  downNodes,
+  presumedServices,
+  reportedProofs,
+  type ServiceVerdict,
+  whyUnchecked,
+} from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { IncidentRecord } from "./record.ts";
 
@@ -67,11 +73,15 @@ export class FirstAnswers {
       waiting.since > this.observesFrom &&
       reportedProofs(state, service).some(({ since }) => since < waiting.since);
     // Lost requests delay the check's result.
-    const isInDoubt = verdict?.isBeingChecked || verdict?.harm?.isPartial || isInherited || undefined;
+    const lacksSender =
+      verdict?.health === "announced" && whyUnchecked(state, service).code === "proof.no-sender";
+    const isInDoubt =
+      verdict?.isBeingChecked || verdict?.harm?.isPartial || isInherited || lacksSender || undefined;
+    // The node that would send the check may return.
+    if (lacksSender && hasFaultyNode(state)) waiting.checkedSince = now;
     waiting.checkedSince = isInDoubt && (waiting.checkedSince ?? now);
     const isServing =
-      verdict?.health === "answers" ||
-      (verdict?.health === "announced" && !presumedServices(state).has(service));
+      verdict?.health === "answers" || (verdict?.health === "announced" && mayServe(state, service));
     if (!verdict || (isServing && now - (waiting.checkedSince ?? -Infinity) >= checkedWithinMs))
       this.#waiting.delete(service);
   }
@@ -80,4 +90,14 @@ export class FirstAnswers {
   beingChecked(): string[] {
     return [...this.#waiting].flatMap(([service, { checkedSince }]) => (checkedSince ? service : []));
   }
+}
+
+function hasFaultyNode(state: ClusterState): boolean {
+  return downNodes(state).size > 0 || state.nodeVerdicts.values().some(({ state }) => state === "isolated");
+}
+
+/** A speaker that was cut off may still announce the address for a Service that has lost its Pods since. */
+function mayServe(state: ClusterState, service: string): boolean {
+  const { endpoints = [] } = state.services.get(service) ?? {};
+  return endpoints.some(({ canServe }) => canServe) && !presumedServices(state).has(service);
 }
