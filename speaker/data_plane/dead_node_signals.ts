@@ -32,9 +32,11 @@ export class DeadNodeSignals implements WorkerFeature {
   set(node: string, isDead: boolean, now: SteadyMs): void {
     const { signal, isOn } = this.dependencies;
     if (!isOn()) return;
-    signal(deadNodeSignals[isDead ? "add" : "delete"] + nodeNumber(node), now);
     if (isDead) this.#expiresAt.set(node, now + deadNodeTimeoutMs);
-    else if (this.#expiresAt.delete(node) && this.#expiresAt.values().every((at) => at <= now))
-      signal(deadNodeSignals.delete + anyNode, now);
+    const isLast =
+      !isDead && this.#expiresAt.delete(node) && this.#expiresAt.values().every((at) => at <= now);
+    // All rules must rest first. Without the node, kube-proxy chooses its Pods again, while other rules still drop the packets for them.
+    if (isLast) signal(deadNodeSignals.delete + anyNode, now);
+    signal(deadNodeSignals[isDead ? "add" : "delete"] + nodeNumber(node), now);
   }
 }

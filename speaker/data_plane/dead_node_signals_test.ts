@@ -14,9 +14,9 @@ function signalsFor(events, isOn = true): number[] {
   return sent;
 }
 
-test("a node is added with the ring's verdict, and the rules rest when the last one is back", () => {
+test("a node is added with the ring's verdict, and all rules rest before the last one is removed", () => {
   const events = [member("a", "dead"), member("b", "dead"), member("a", "alive"), member("b", "alive")];
-  expect(signalsFor(events)).toEqual([added("a"), added("b"), deleted("a"), deleted("b"), nobodyLeft]);
+  expect(signalsFor(events)).toEqual([added("a"), added("b"), deleted("a"), nobodyLeft, deleted("b")]);
 });
 
 test("a speaker that has said goodbye, or that answers on another port, is no reason to avoid its node", () => {
