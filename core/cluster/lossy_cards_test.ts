@@ -79,6 +79,12 @@ describe("a card that loses packets", () => {
     expect(winners(speakers)).toEqual(home);
   });
 
+  test("neither gets addresses from a node with flap damping, nor sends it any", () => {
+    const damped = speaker({}, { flaps: 3 });
+    expect(new Set(winners([healthy, damped]))).toEqual(new Set(["node1"]));
+    expect(winners([lossyWith([]), damped])).toEqual(winners([healthy, healthy]));
+  });
+
   test("does not send its quiet addresses to a drained node", () => {
     expect(new Set(winners([full, healthy], "node2"))).toEqual(new Set(["node1"]));
   });

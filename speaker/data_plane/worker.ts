@@ -9,8 +9,10 @@
 
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { momentOf, systemClock } from "#clock/mod.ts";
+import { isInNetwork } from "#core/cluster/mod.ts";
 import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
 import { ArpBudgets, defaultGratuitousTiming } from "#core/l2/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { type SteadyMs, WallOffset } from "#core/time/mod.ts";
 import { EventFd, isLocalAddress, lowerOtherThreads, preferShortSlices } from "#io/mod.ts";
@@ -152,7 +154,11 @@ const handlers: {
   "avoid-node": ({ node, isAvoided }, now) => deadNodes.call((signals) => signals.set(node, isAvoided, now)),
   "hold-resets": (_, now) => resetHold.call((hold) => hold.renew(now)),
   "release-resets": ({ changes }, now) => resetHold.call((hold) => hold.release(changes, now)),
-  "set-facts": (command, now) => facts.set(command.facts, now),
+  "set-facts"({ facts: changes }, now) {
+    facts.set(changes, now);
+    const own = changes.networks?.filter((each) => isInNetwork(each, parseAddress(options.heartbeatAddress)));
+    if (own) ring.core.setOwnLinkLossy(own.some(({ link }) => link === "lossy"));
+  },
   ping: () => report({ type: "ready" }),
   stop({ standIn, graceMs }, now) {
     leaving = { graceMs };

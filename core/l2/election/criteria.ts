@@ -35,14 +35,6 @@ const failsForGroup: Criterion = {
     }),
 };
 
-/** The busy addresses are exempt, because they could take the loss to the next node. */
-const leavesLossyCard: Criterion = {
-  isLastResort: true,
-  isBehind: ({ node }, { group }) => subnetLeftBy(group.addresses, node) !== undefined,
-  whyLost: ({ node }, { group }) =>
-    reason("announce.overloaded", { node: node.name, subnet: subnetLeftBy(group.addresses, node) ?? "" }),
-};
-
 /** The extras of the election in order: the first difference between two candidates decides. */
 const criteria: readonly Criterion[] = [
   {
@@ -80,15 +72,18 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node }) => node.isDraining === true,
     whyLost: ({ node }) => reason("announce.draining", { node: node.name }),
   },
-  // An incumbent that failed but announces again keeps the address, because another move would not help.
+  // Neither of these is known to be the lesser evil, so between two such nodes an address stays where MetalLB would put it.
   {
     isLastResort: true,
-    isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
-      dampedUntilMs > nowMs && !group.isIncumbent(node.name),
-    whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
-      reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
+    isBehind: (candidate, election) =>
+      isDamped(candidate, election) || subnetLeftBy(election.group.addresses, candidate.node) !== undefined,
+    whyLost({ node, dampedUntilMs }, { group }) {
+      const subnet = subnetLeftBy(group.addresses, node);
+      if (subnet) return reason("announce.overloaded", { node: node.name, subnet });
+      const flaps = node.facts?.flaps ?? 0;
+      return reason("announce.damped", { node: node.name, flaps, until: isoSeconds(dampedUntilMs) });
+    },
   },
-  leavesLossyCard,
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
       caller !== undefined && electorate.isForwardingKnown && node.name !== caller,
@@ -152,10 +147,11 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
   return penalties;
 }
 
-/** For bounded spread, which would move other addresses to make up for those that leave a node one by one. */
-export function withoutSingleAddresses(penalties: number): number {
-  const bitOf = (criterion: Criterion): number => 1 << (criteria.length - 1 - criteria.indexOf(criterion));
-  return penalties & ~(bitOf(failsForGroup) | bitOf(leavesLossyCard));
+/** The penalties for bounded spread, which would move other addresses to make up for those that leave a node one by one. */
+export function penaltiesOfWholeNode(candidate: Candidate, election: Layer2Election): number {
+  const node = { ...candidate.node, lossyNetworks: undefined };
+  const singleAddresses = 1 << (criteria.length - 1 - criteria.indexOf(failsForGroup));
+  return penaltiesOf({ ...candidate, node }, election) & ~singleAddresses;
 }
 
 /** Why the first of the candidates won. */
@@ -203,6 +199,11 @@ function whySpreadElsewhere(
   const address = spread?.address;
   if (address === undefined) return reason("announce.spread-elsewhere", { node, winner });
   return reason("announce.address-elsewhere", { node, winner, address });
+}
+
+/** An incumbent that failed but announces again keeps the address, because another move would not help. */
+function isDamped({ node, dampedUntilMs }: Candidate, { group, nowMs }: Layer2Election): boolean {
+  return dampedUntilMs > nowMs && !group.isIncumbent(node.name);
 }
 
 function whyUnable(node: NodeFacts, group: ElectionGroup): Reason {

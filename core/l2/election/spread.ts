@@ -1,7 +1,7 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
 import { faultyNetworkOf } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { withoutSingleAddresses } from "./criteria.ts";
+import { penaltiesOfWholeNode } from "./criteria.ts";
 import { elect } from "./elect.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import type { ElectionGroup } from "./group.ts";
@@ -171,7 +171,7 @@ class Weights {
 function bestCandidates(group: ElectionGroup, electorate: Electorate, nowMs: WallMs): Candidate[] {
   const [election] = elect(group, electorate, nowMs);
   const admitted = electorate.candidatesFor(group).live.filter(({ node }) => group.admits(node.name));
-  const byPenalties = Map.groupBy(admitted, (each) => withoutSingleAddresses(election.rank(each).penalties));
+  const byPenalties = Map.groupBy(admitted, (each) => penaltiesOfWholeNode(each, election));
   return byPenalties.get(Math.min(...byPenalties.keys())) ?? [];
 }
 

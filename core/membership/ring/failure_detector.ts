@@ -30,7 +30,7 @@
  * core/cluster/node_verdicts.ts explains how the cluster decides that a node is dead.
  */
 import { assert } from "#core/bytes/mod.ts";
-import { memberlistVerdictMs, reconnectMs, type SteadyMs } from "#core/time/mod.ts";
+import { heavyLossDelayMs, memberlistVerdictMs, reconnectMs, type SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
 import { monitorsPerNode, type Timing } from "./timing.ts";
@@ -203,6 +203,8 @@ export interface DetectedFailure {
  *     └────── heartbeat, ack, veto ──────┴─────────── ack, direct or through another ─────────┘    50 ms, dead
  */
 export class FailureDetector {
+  /** Whether the network check finds packet loss on the card that carries the heartbeats. */
+  isOwnLinkLossy = false;
   #monitored: Member[] = [];
   /** The roster's version for which the monitored nodes were computed. -1 forces a new computation. */
   #rosterVersion = -1;
@@ -364,8 +366,10 @@ export class FailureDetector {
         this.outbox.send(monitor, { kind: "failure-report", target: member.id, boot, silentMs });
     }
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt <= now;
-    const quorum = Math.min(2, otherMonitors.length + 1);
-    const isQuorate = this.#reportingNodes(member, now).length + 1 >= quorum;
+    const otherReports = this.#reportingNodes(member, now).length;
+    // A flooded link passes datagrams in streaks, after which the loss of each member looks light.
+    if (this.isOwnLinkLossy && otherReports === 0 && now < suspicion.since + heavyLossDelayMs) return false;
+    const isQuorate = otherReports + 1 >= Math.min(2, otherMonitors.length + 1);
     if (!isQuorate && now >= suspicion.since + intervalMs) this.gateway.ask(now);
     if (isQuorate || (now >= suspicion.since + aloneMs && this.#isOwnLinkConfirmed(member, now))) {
       suspicion.verdictAt = now + verifyMs;

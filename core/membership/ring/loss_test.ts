@@ -76,3 +76,13 @@ test.each([
   own.run(durationMs, []);
   expect(own.changes()).toHaveLength(2);
 });
+
+test("a node whose own link loses packets waits 5 s longer unless another node agrees", () => {
+  const own = TestRing.among(2);
+  own.gateway = "confirms";
+  own.ring.setOwnLinkLossy(true);
+  own.run(5_000, []);
+  expect(own.changes()).toEqual([]);
+  own.run(1_500, []);
+  expect(own.changes()).toHaveLength(1);
+});

@@ -170,6 +170,10 @@ export class Ring {
     return this.#context.timing.takeoverDelayMs;
   }
 
+  setOwnLinkLossy(isLossy: boolean): void {
+    this.#context.detector.isOwnLinkLossy = isLossy;
+  }
+
   setSafeMode(isOn: boolean): void {
     this.#context.timing.floodDistrustMs = isOn ? 0 : floodDistrustMs;
   }

@@ -129,6 +129,7 @@ export class RingDriver implements Source, Timed {
     | "mayCountAsFailed"
     | "heardAt"
     | "takeoverDelayMs"
+    | "setOwnLinkLossy"
     | "setSafeMode"
     | "setTakeoverDelay"
   > {
