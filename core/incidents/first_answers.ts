@@ -72,9 +72,12 @@ export class FirstAnswers {
     const isInherited =
       waiting.since > this.observesFrom &&
       reportedProofs(state, service).some(({ since }) => since < waiting.since);
-    // Lost requests delay the check's result.
+    // With a single speaker, no sender will ever come.
     const lacksSender =
-      verdict?.health === "announced" && whyUnchecked(state, service).code === "proof.no-sender";
+      verdict?.health === "announced" &&
+      state.speakers.all().length > 1 &&
+      whyUnchecked(state, service).code === "proof.no-sender";
+    // Lost requests delay the check's result.
     const isInDoubt =
       verdict?.isBeingChecked || verdict?.harm?.isPartial || isInherited || lacksSender || undefined;
     // The node that would send the check may return.
