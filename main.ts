@@ -10,11 +10,15 @@ import {
   chartJobCommand,
   checkCommand,
   cleanupCommand,
+  completionCommand,
   controllerCommand,
   convertCommand,
   errorText,
   explainCommand,
+  getCommand,
+  historyCommand,
   incidentsCommand,
+  printSuggestions,
   runApplet,
   speakerCommand,
   statusCommand,
@@ -39,13 +43,16 @@ async function program(): Promise<Command> {
   if (feature("NO_SANDBOX")) metallb.addCommand(absentSandboxCommand());
   else metallb.addCommand((await import("#cli/sandbox/mod.ts")).sandboxCommand(manifest.version));
   metallb.addCommand(statusCommand(manifest.version));
+  metallb.addCommand(getCommand(manifest.version));
   metallb.addCommand(explainCommand(manifest.version));
+  metallb.addCommand(historyCommand(manifest.version));
   metallb.addCommand(incidentsCommand(manifest.version));
   metallb.addCommand(bundleCommand(manifest.version));
   metallb.addCommand(strictArpCommand(manifest.version));
   metallb.addCommand(cleanupCommand(manifest.version));
   metallb.addCommand(checkCommand(manifest.version));
   metallb.addCommand(convertCommand());
+  metallb.addCommand(completionCommand());
   metallb.addCommand(chartJobCommand(manifest.version), { hidden: true });
   for (const applet of appletCommands()) metallb.addCommand(applet, { hidden: true });
   wrapHelp(metallb);
@@ -61,7 +68,9 @@ function wrapHelp(command: Command): void {
 try {
   const applet = appletCalled(process.argv0);
   if (applet) process.exit(await runApplet(applet, process.argv.slice(2)));
-  await (await program()).parseAsync();
+  const metallb = await program();
+  if (process.argv[2] === "__complete") await printSuggestions(metallb, process.argv.slice(3));
+  await metallb.parseAsync();
 } catch (error) {
   // Startup errors print one line; METALLB_TRACE adds the stack.
   console.error(`metallb: ${errorText(error instanceof Error ? error.message : String(error))}`);

@@ -1,26 +1,26 @@
 import { Command } from "commander";
+import { type ClusterFlags, withCluster } from "./cluster_flags.ts";
 import { connect } from "./connect.ts";
 import { commandName } from "./translate.ts";
 
 /** `metallb cleanup`: lists and removes what an uninstall leaves in the cluster. */
 export function cleanupCommand(version: string): Command {
-  return new Command("cleanup")
+  return withCluster(new Command("cleanup"))
     .description(
       "List what an uninstalled MetalLB or metallb-ts has left in the cluster. With --yes, delete it",
     )
-    .option("--kubeconfig <file>", "Path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)")
-    .option("--namespace <name>", "Namespace in which MetalLB was installed", "metallb-system")
+    .option("-n, --namespace <name>", "Namespace in which MetalLB was installed", "metallb-system")
     .option(
       "--yes",
       "Delete everything that is listed, including the Services' addresses, all pools and peers, and MetalLB's CRDs and cluster roles",
       false,
     )
-    .action(async (flags: { kubeconfig?: string; namespace: string; yes: boolean }) => {
+    .action(async (flags: ClusterFlags & { namespace: string; yes: boolean }) => {
       const { findLeftovers, runningPods } = await import("./cleanup/leftovers.ts");
       const { translate } = await import("./cleanup/texts.ts");
       const { listing } = await import("./layout.ts");
-      const { kubeconfig, namespace, yes } = flags;
-      const client = await connect(kubeconfig, `metallb/${version}`);
+      const { namespace, yes } = flags;
+      const { client } = await connect(flags, `metallb/${version}`);
 
       const running = await runningPods(client);
       if (running.length > 0) throw new Error(translate("running", { pods: running.join(", ") }));

@@ -1,6 +1,7 @@
-import type { KubeClient } from "#k8s/mod.ts";
+import type { Connection } from "#k8s/mod.ts";
+import type { ClusterFlags } from "./cluster_flags.ts";
 
-export async function connect(kubeconfig: string | undefined, userAgent: string): Promise<KubeClient> {
+export async function connect({ kubeconfig, context }: ClusterFlags, userAgent: string): Promise<Connection> {
   const { connectKubernetes } = await import("#k8s/mod.ts");
-  return (await connectKubernetes({ kubeconfig, userAgent })).client;
+  return await connectKubernetes({ kubeconfig, context, userAgent });
 }

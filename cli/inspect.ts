@@ -1,14 +1,19 @@
 import { Command } from "commander";
 import type { ClusterReading } from "#controller/mod.ts";
-import { jsonText } from "./layout.ts";
+import {
+  asksForData,
+  dataText,
+  type InstallationFlags,
+  type OutputFlags,
+  withInstallation,
+  withOutput,
+} from "./cluster_flags.ts";
 import { exitOnUncaughtException } from "./uncaught.ts";
 
-export interface Flags {
-  kubeconfig?: string;
-  namespace?: string;
-  lbClass: string;
-  json?: boolean;
-  probe?: boolean;
+export interface Flags extends InstallationFlags, OutputFlags {
+  readonly lbClass: string;
+  readonly probe?: boolean;
+  readonly previewSafeMode?: boolean;
 }
 
 /** Long enough for a list of 10,000 Services over a slow line. */
@@ -16,8 +21,8 @@ const limitMs = 30_000;
 
 /** `metallb status`: the whole cluster on one screen. */
 export function statusCommand(version: string): Command {
-  return withConnection(new Command("status"))
-    .option("--json", "Print the result as JSON", false)
+  return withOutput(withConnection(new Command("status")))
+    .option("--preview-safe-mode", "Show instead what entering safe mode would do, or leaving it if it is on")
     .description(
       "Show problems, Services, pools, speakers and BGP sessions. Exits with code 1 if something needs attention or cannot be determined",
     )
@@ -25,20 +30,28 @@ export function statusCommand(version: string): Command {
       printReading(flags, version, async (reading) => {
         const { statusText, statusData } = await import("./inspect/status_text.ts");
         const { wordingFor } = await import("./inspect/texts.ts");
+        if (flags.previewSafeMode) {
+          const { previewSafeMode, safeModePreviewText } = await import("./inspect/safe_mode_preview.ts");
+          const preview = previewSafeMode(reading.state);
+          return asksForData(flags)
+            ? dataText(preview, flags)
+            : safeModePreviewText(preview, wordingFor(process.env));
+        }
         const { readWorkloads } = await import("#controller/mod.ts");
         await readWorkloads(reading);
         const { text, needsAttention } = await statusText(reading, wordingFor(process.env));
         if (needsAttention) process.exitCode = 1;
-        return flags.json ? jsonText(statusData(reading)) : text;
+        return asksForData(flags) ? dataText(statusData(reading), flags) : text;
       }),
     );
 }
 
 /** `metallb explain NAMESPACE/NAME`, or an address: every decision from the pool to the node. */
 export function explainCommand(version: string): Command {
-  return withConnection(new Command("explain"))
-    .option("--json", "Print the result as JSON", false)
-    .description("Show how a Service got its address and its announcing node, or why it has none")
+  return withOutput(withConnection(new Command("explain")))
+    .description(
+      "Show how a Service got its address and its announcing node, or why it has none, and its last moves",
+    )
     .option(
       "--probe",
       "Run the delivery check now and show each step. Requires permission to patch the Service",
@@ -59,20 +72,35 @@ export function explainCommand(version: string): Command {
         const isFresh = flags.probe && (await probe(reading, servicesOf(reading, subject), translate));
         if (isFresh === false) console.error(translate("probeLate"));
         const { readWorkloads } = await import("#controller/mod.ts");
-        await readWorkloads(reading, servicesOf(reading, subject));
-        const failures = await readAnnounceFailures(reading.connection.client);
-        const { text, data, isFound } = explained({ ...reading, failures, isFresh }, subject, words);
+        const { readLastMoves } = await import("./inspect/last_moves.ts");
+        const [failures, lastMovesOf] = await Promise.all([
+          readAnnounceFailures(reading.connection.client),
+          readLastMoves(reading.connection),
+          readWorkloads(reading, servicesOf(reading, subject)),
+        ]);
+        const { text, data, isFound } = explained(
+          { ...reading, failures, lastMovesOf, isFresh },
+          subject,
+          words,
+        );
         if (!isFound || isFresh === false) process.exitCode = 1;
-        return flags.json ? jsonText(data) : text;
+        return asksForData(flags) ? dataText(data, flags) : text;
       }),
     );
 }
 
 export function withConnection(command: Command): Command {
-  return command
-    .option("--kubeconfig <file>", "Path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)")
-    .option("--namespace <name>", "Namespace of metallb-ts and its configuration", "metallb-system")
-    .option("--lb-class <class>", "The loadBalancerClass that the controller handles", "");
+  return withInstallation(command).option(
+    "--lb-class <class>",
+    "The loadBalancerClass that the controller handles",
+    "",
+  );
+}
+
+export async function openReading(flags: Flags, version: string): Promise<ClusterReading> {
+  exitOnUncaughtException();
+  const { readCluster } = await import("#controller/mod.ts");
+  return await readCluster({ ...flags, loadBalancerClass: flags.lbClass, version, limitMs });
 }
 
 /** Prints what `render` makes of the cluster, and ends the process. */
@@ -81,10 +109,7 @@ export async function printReading(
   version: string,
   render: (reading: ClusterReading) => Promise<string>,
 ): Promise<void> {
-  exitOnUncaughtException();
-  const { readCluster } = await import("#controller/mod.ts");
-  const { kubeconfig, namespace, lbClass } = flags;
-  const reading = await readCluster({ kubeconfig, namespace, loadBalancerClass: lbClass, version, limitMs });
+  const reading = await openReading(flags, version);
   console.log(await render(reading));
   reading.close();
   // Idle connections would keep the process alive for two more seconds.

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { shell } from "#core/shell/mod.ts";
 import type { KubeClient } from "#k8s/mod.ts";
+import { type ClusterFlags, withCluster } from "./cluster_flags.ts";
 import { connect } from "./connect.ts";
 import { commandName } from "./translate.ts";
 
@@ -10,20 +11,17 @@ const file = "config.conf";
 /** `metallb strictarp`: checks whether kube-proxy lets only the announcer answer ARP, and corrects it. */
 export function strictArpCommand(version: string): Command {
   const userAgent = `metallb/${version}`;
-  const command = new Command("strictarp")
+  const command = withCluster(new Command("strictarp"))
     .description(
       "Check that strictARP is enabled if kube-proxy runs in IPVS mode. Exits with code 1 if it is not",
     )
     .enablePositionalOptions()
-    .option("--kubeconfig <file>", "Path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)")
-    .action(async ({ kubeconfig }: { kubeconfig?: string }) => report(await connect(kubeconfig, userAgent)));
-  command
-    .command("enable")
+    .action(async (flags: ClusterFlags) => report((await connect(flags, userAgent)).client));
+  withCluster(command.command("enable"))
     .description("Set strictARP: true in kube-proxy's ConfigMap")
-    .option("--kubeconfig <file>", "Path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)")
     .option("--restart", "Also restart kube-proxy, as kubectl rollout restart does", false)
-    .action(async ({ kubeconfig, restart }: { kubeconfig?: string; restart: boolean }) =>
-      enable(await connect(kubeconfig, userAgent), restart),
+    .action(async (flags: ClusterFlags & { restart: boolean }) =>
+      enable((await connect(flags, userAgent)).client, flags.restart),
     );
   return command;
 }

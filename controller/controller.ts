@@ -113,6 +113,7 @@ async function start(
       const flushed = Promise.allSettled([
         features.call("events", (recorder) => recorder.flush()),
         features.call("incidents", (recorder) => recorder.flush()),
+        features.call("history", (recorder) => recorder.flush()),
       ]);
       await Promise.race([flushed, Bun.sleep(flushMaxMs)]);
       await leadership.stop();

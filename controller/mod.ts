@@ -3,7 +3,10 @@
  * its only store: it keeps nothing that it cannot read back from there.
  */
 export { type RunningController, runController } from "./controller.ts";
-export { readIncidents, recordName } from "./incidents/mod.ts";
+export { historyFormat, readHistory } from "./history/mod.ts";
+export { incidentsFormat, readIncidents } from "./incidents/mod.ts";
 export type { ControllerOptions } from "./options.ts";
+export { type AddressRates, readAddressRates } from "./reading/address_rates.ts";
+export { connectToInstallation, type InstallationOptions } from "./reading/installation.ts";
 export { type ClusterReading, readCluster, readWorkloads, writtenAddresses } from "./reading/mod.ts";
 export { takeover } from "./shadow/mod.ts";

@@ -1,4 +1,6 @@
 /** Opens the controller's listening ports. */
+
+import { addressRates } from "#core/report/mod.ts";
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { PathAccess } from "#k8s/mod.ts";
 import { createControllerServer, registryMetrics, serveConsole } from "#server/controller/mod.ts";
@@ -32,7 +34,9 @@ export async function openServers(context: ControllerContext): Promise<Servers> 
   const logins = options.isShadow ? {} : sharedLogins(context, secretName);
   const apps = createControllerServer({
     waitingFor,
-    metrics: options.isPlainMetricsOff ? undefined : registryMetrics(metrics.registry),
+    metrics: options.isPlainMetricsOff
+      ? undefined
+      : { ...registryMetrics(metrics.registry), addressRates: () => addressRates(loop.state) },
     fault: log.error,
     async openConsole() {
       const [{ createConsole }, { consoleOptions }] = await Promise.all([

@@ -14,6 +14,8 @@ import { type KubeClient, resources } from "./types.ts";
 export interface ConnectOptions extends Pick<TransportOptions, "observe" | "contact" | "userAgent"> {
   /** Path of a kubeconfig file. Default: the Pod's service account, else $KUBECONFIG, else ~/.kube/config. */
   kubeconfig?: string | undefined;
+  /** A context of the kubeconfig other than its current one. */
+  context?: string | undefined;
   /** Namespace of this product. Default: the Pod's, else the kubeconfig context's, else `metallb-system`. */
   namespace?: string | undefined;
   clock?: Clock;
@@ -44,6 +46,8 @@ export interface Connection {
     name: string,
     options: { tailLines: number; previous: boolean; token?: string; timeoutMs?: number },
   ): Promise<string>;
+  /** The JSON that a Pod serves at the path. `pod` is `name:port`. This needs the permission to get `pods/proxy`. */
+  podProxy(namespace: string, pod: string, path: string, timeoutMs: number): Promise<unknown>;
   /** The configuration that a node's kubelet runs with. This needs the permission to get `nodes/proxy`. */
   kubeletConfig(node: string): Promise<unknown>;
 }
@@ -55,7 +59,7 @@ const versionRequest = { verb: "GET", resource: "version", path: "/version", tim
 /** Reads the credentials but sends no request, so that startup does not wait for an API server that is away. */
 export async function connectKubernetes(options: ConnectOptions): Promise<Connection> {
   const { clock = systemClock } = options;
-  const loaded = await loadCredentials(options.kubeconfig, clock);
+  const loaded = await loadCredentials(options, clock);
   const credentials = { ...loaded, proxy: loaded.proxy ?? proxyFor(loaded.server, process.env) };
   const pool = new ConnectionPool();
   const transport: TransportOptions = {
@@ -101,6 +105,13 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
         timeoutMs,
       });
     },
+    podProxy: (namespace, pod, path, timeoutMs) =>
+      new Transport(transport).json({
+        verb: "GET",
+        resource: "pods/proxy",
+        path: `${resourcePath(resources.pods, namespace, pod)}/proxy${path}`,
+        timeoutMs,
+      }),
     kubeletConfig: (node) =>
       new Transport(transport).json({
         verb: "GET",
@@ -135,12 +146,15 @@ function ofHolder(credentials: Credentials, token: string): Credentials {
   return { ...credentials, access };
 }
 
-async function loadCredentials(kubeconfig: string | undefined, clock: Clock): Promise<Credentials> {
-  const inCluster = kubeconfig
-    ? undefined
-    : await readServiceAccount(serviceAccountDirectory, process.env, clock);
+async function loadCredentials({ kubeconfig, context }: ConnectOptions, clock: Clock): Promise<Credentials> {
+  const inCluster =
+    kubeconfig || context ? undefined : await readServiceAccount(serviceAccountDirectory, process.env, clock);
   if (inCluster) return inCluster;
   // Loaded only here, because a Pod needs no YAML parser for its credentials.
   const { readKubeconfig } = await import("./kubeconfig.ts");
-  return readKubeconfig(kubeconfig || process.env.KUBECONFIG || join(homedir(), ".kube", "config"), clock);
+  return readKubeconfig(
+    kubeconfig || process.env.KUBECONFIG || join(homedir(), ".kube", "config"),
+    clock,
+    context,
+  );
 }

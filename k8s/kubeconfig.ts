@@ -44,9 +44,14 @@ interface Entry<T> {
  * skipped, and the first of two equal names counts. Files that the current context needs are read at once, so that a
  * missing one is reported.
  */
-export async function readKubeconfig(paths: string, clock: Clock = systemClock): Promise<Credentials> {
+export async function readKubeconfig(
+  paths: string,
+  clock: Clock = systemClock,
+  chosenContext?: string,
+): Promise<Credentials> {
   const files = await readFiles(paths);
-  const current = files.map(({ content }) => content["current-context"]).find((name) => name);
+  const current =
+    chosenContext ?? files.map(({ content }) => content["current-context"]).find((name) => name);
   if (typeof current !== "string") {
     throw new Error(
       `Cannot use kubeconfig "${paths}": current-context is missing (kubectl config use-context)`,

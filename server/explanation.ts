@@ -77,7 +77,8 @@ function checkText(
   if (isLosing) return [t("summary.losing")];
   if (unchecked) return announcers.length > 0 ? [t("summary.unchecked", { why: reason(unchecked) })] : [];
   return proofs.slice(0, 1).map(({ port, from, node, peer, at, since }) => {
-    const path = peer === undefined ? `${from} → ${node}` : t("summary.router", { node, peer });
+    const path =
+      peer === undefined ? t("summary.checkedFrom", { from, node }) : t("summary.router", { node, peer });
     const time = utcText(at ?? since);
     return t(at === undefined ? "summary.answersSince" : "summary.answers", {
       port: String(port),

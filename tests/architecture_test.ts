@@ -74,7 +74,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "reason",
   ],
   setup: ["schema", "report", "cluster", "config", "net", "reason"],
-  history: ["report", "cluster", "config"],
+  history: ["ipam", "report", "cluster", "config"],
   bfd: ["net", "bytes"],
   delivery: ["net", "bytes"],
   dhcp: ["net", "bytes"],

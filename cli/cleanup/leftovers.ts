@@ -3,7 +3,7 @@ import type {
   V1CustomResourceDefinitionSpec,
   V1ServiceStatus,
 } from "@kubernetes/client-node";
-import { recordName } from "#controller/mod.ts";
+import { historyFormat, incidentsFormat } from "#controller/mod.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
 import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import type { Json } from "#k8s/mod.ts";
@@ -73,7 +73,8 @@ export async function findLeftovers(client: KubeClient, namespace: string): Prom
       .map((service) => addressOf(client, service)),
     ...(await Promise.all(kinds.map((definition) => kindOf(client, definition)))),
     ...(await named(resources.leases, "metallb-controller")),
-    ...(await named(resources.configMaps, recordName)),
+    ...(await named(resources.configMaps, incidentsFormat.configMap)),
+    ...(await named(resources.configMaps, historyFormat.configMap)),
     ...(await named(resources.configMaps, safeModeName)),
   ];
 }

@@ -4,16 +4,21 @@ import type { ServiceView } from "#core/ipam/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { problemLink } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { ServiceExplanation } from "#core/report/mod.ts";
+import type { HistoryRow, ServiceExplanation } from "#core/report/mod.ts";
 import { bugsConcerning, serviceDetail, servicePage } from "#core/report/mod.ts";
 import { briefSummaryOf, egressText, explanationOf, serviceRemedy, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf } from "./announce_failures.ts";
 import { forecastLines } from "./forecast_lines.ts";
+import { lastMoveLines } from "./last_moves.ts";
 import { unknownLines, unwrittenLine } from "./status_text.ts";
 import type { Wording } from "./texts.ts";
 
-type Reading = ClusterReading & { failures: AnnounceFailures; isFresh?: boolean };
+type Reading = ClusterReading & {
+  failures: AnnounceFailures;
+  lastMovesOf?: (service: string) => HistoryRow[];
+  isFresh?: boolean;
+};
 
 export interface Explained {
   text: string;
@@ -68,7 +73,7 @@ export function servicesOf(reading: ClusterReading, subject: string): string[] {
 }
 
 /** Parses `192.0.2.1`, `192.0.2.1/32`, `192.0.2.1:80` and `[2001:db8::1]:80`. */
-function addressIn(subject: string): string | undefined {
+export function addressIn(subject: string): string | undefined {
   const [, inBrackets] = /^\[(.+)\](?::\d+)?$/.exec(subject) ?? [];
   const bare = inBrackets ?? subject.replace(/\/\d+$/, "");
   const found = [bare, bare.replace(/:\d+$/, "")].map(parseAddress).find((address) => address !== undefined);
@@ -127,9 +132,11 @@ function explainService(reading: Reading, service: string, words: Wording) {
   notes.push(...bugNotes);
   const explanation = explanationOf(detail, words);
   const { summary, details } = briefSummaryOf(detail, words);
+  const lastMoves = reading.lastMovesOf?.(service) ?? [];
+  const text = explainText({ ...explanation, summary }, { notes, details, reading }, words);
   return {
-    text: explainText({ ...explanation, summary }, { notes, details, reading }, words),
-    data: { ...explanation, notes },
+    text: [text, ...lastMoveLines(lastMoves, words)].join("\n"),
+    data: { ...explanation, notes, lastMoves },
   };
 }
 

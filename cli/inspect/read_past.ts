@@ -1,14 +1,16 @@
 /** Reads what `metallb incidents` shows: the incidents and the availability of one Service, or of all. */
-import { readCluster, readIncidents } from "#controller/mod.ts";
+import {
+  connectToInstallation,
+  type InstallationOptions,
+  readCluster,
+  readIncidents,
+} from "#controller/mod.ts";
 import { availabilityOf, incidentsOf, withPreventable } from "#core/incidents/mod.ts";
 import type { Availability, Incident } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { connectKubernetes, resources } from "#k8s/mod.ts";
+import { resources } from "#k8s/mod.ts";
 
-interface PastOptions {
-  readonly kubeconfig?: string;
-  readonly namespace: string;
-  readonly version: string;
+interface PastOptions extends InstallationOptions {
   readonly sinceMs: number;
 }
 
@@ -19,10 +21,10 @@ export interface Past {
 
 /** `name` is `namespace/name`, or a name in the namespace `default`. */
 export async function readPast(
-  { kubeconfig, namespace, version, sinceMs }: PastOptions,
+  { sinceMs, ...installation }: PastOptions,
   name: string | undefined,
 ): Promise<{ past: Past; now: WallMs }> {
-  const connection = await connectKubernetes({ kubeconfig, namespace, userAgent: `metallb/${version}` });
+  const connection = await connectToInstallation(installation);
   const { record, now } = await readIncidents(connection);
   const service = !name || name.includes("/") ? name : `default/${name}`;
   const [inside = "", own = ""] = service?.split("/") ?? [];
@@ -40,7 +42,7 @@ export async function readPast(
   const query = { service, since: now - sinceMs, createdAt };
   const found = incidentsOf(record, query);
   // Only the advice needs the present, so the right to read the record is enough.
-  const options = { kubeconfig, namespace, version, loadBalancerClass: "", limitMs: 5_000 };
+  const options = { ...installation, namespace: connection.namespace, loadBalancerClass: "", limitMs: 5_000 };
   const reading = found.length > 0 ? await readCluster(options).catch(() => undefined) : undefined;
   const incidents = found.map((incident) => withPreventable(incident, reading?.state));
   reading?.close();

@@ -4,7 +4,7 @@ import { TrafficHistory } from "#core/cluster/traffic_history.ts";
 import { Observer } from "#core/incidents/mod.ts";
 import { healthOf } from "#core/report/service_verdicts.ts";
 import { resources } from "#k8s/mod.ts";
-import { decode, readStored } from "../incidents/stored.ts";
+import { decode, incidentsFormat } from "../incidents/stored.ts";
 import { runningController } from "../testing/running_controller.ts";
 import { Admission } from "../webhooks/admission.ts";
 import { leaderFeatures, replicaFeatures } from "./list.ts";
@@ -44,7 +44,7 @@ test("an exception in the incidents' timer stops only that feature, and that tim
   await clock.advance(120_000);
   expect(await metrics()).toContain('metallb_feature_stopped{feature="incidents"} 0');
   expect(await metrics()).toMatch(/metallb_feature_failures_total{feature="incidents"} [45]/);
-  const [after, before] = decode((await readStored(client, "metallb-system")).text).observed;
+  const [after, before] = decode((await incidentsFormat.read(client, "metallb-system")).text).observed;
   expect(before.endedAt).toBeWithin(failedAt - 5_000, failedAt + 1);
   expect(after.startedAt).toBeGreaterThan(fixedAt);
 });

@@ -90,7 +90,8 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
           return context.features.call("incidents", (recorder) => recorder.seesCluster) ?? false;
         },
       };
-      const history = new HistoryRecorder({ ...context, incidents }, context.lasting.history);
+      const shared = changesCluster(context) ? context : undefined;
+      const history = new HistoryRecorder({ ...context, incidents }, context.lasting.history, shared);
       history.onChange(() => updateConsole(context, "history"));
       return history;
     },

@@ -1,3 +1,4 @@
+import { safeModeName } from "#core/cluster/mod.ts";
 import { type Edit, editKind, editOf, type Written } from "#core/history/mod.ts";
 import type { HistorySubject } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -12,7 +13,7 @@ const consoleManager = "metallb-console";
 
 type SeenBy = "console" | "webhook";
 
-/** Records changes of the configuration, and of this product's annotations on Services and Nodes, with who made them. */
+/** Records changes of the configuration, of safe mode, and of what concerns this product in Services and Nodes, with who made them. */
 export class EditRecorder {
   /** The user who is about to write each object, by `Kind/name`. */
   readonly #writers = new Map<string, { username: string; at: WallMs; seenBy: SeenBy }>();
@@ -21,6 +22,7 @@ export class EditRecorder {
   constructor(
     private readonly context: Pick<Context, "caches" | "clock">,
     private readonly add: (entry: Recorded) => void,
+    private isSafeMode?: boolean,
   ) {
     const { caches } = context;
     for (const kind of configKinds) this.#watchConfiguration(caches[kind]);
@@ -33,6 +35,23 @@ export class EditRecorder {
     const at = this.context.clock.now();
     for (const [key, writer] of this.#writers) if (at - writer.at >= writeMs) this.#writers.delete(key);
     this.#writers.set(`${kind}/${name}`, { username, at, seenBy });
+  }
+
+  /** The state at startup is no change. */
+  safeModeSeen(isOn: boolean): void {
+    const isChange = this.isSafeMode === !isOn;
+    this.isSafeMode = isOn;
+    if (!isChange) return;
+    const at = this.context.clock.now();
+    const name = `ConfigMap/${safeModeName}`;
+    const writer = this.#writers.get(name);
+    this.#writers.delete(name);
+    this.add({
+      ...{ key: `${at} ${++this.#count} ${name}`, at, startedAt: at, count: 1 },
+      kind: isOn ? "safe-mode-entered" : "safe-mode-left",
+      subjects: [{ is: "object", name }],
+      user: writer && at - writer.at < writeMs ? writer.username : undefined,
+    });
   }
 
   /** The objects of the first list are no changes. */
@@ -67,10 +86,7 @@ export class EditRecorder {
     cache.subscribe({
       changed: (after, before, _, managedFields) => {
         const { namespace, name } = after;
-        if (
-          before &&
-          (before.annotations !== after.annotations || before.loadBalancerIP !== after.loadBalancerIP)
-        )
+        if (before && mayBeEdited(before, after))
           this.#record({ apiVersion: "v1", kind, namespace, name }, before, after, managedFields);
       },
       removed: () => {},
@@ -98,6 +114,12 @@ export class EditRecorder {
     const entry = { key: `${at} ${++this.#count} ${key}`, at, startedAt: at, count: 1, edit, user, manager };
     this.add({ ...entry, kind: editKind(edit, before, after), subjects: subjectsOf(object.kind, name) });
   }
+}
+
+/** Most changes are those of a status, which must cost little. */
+function mayBeEdited(before: Written, after: Written): boolean {
+  if (before.annotations !== after.annotations || before.loadBalancerIP !== after.loadBalancerIP) return true;
+  return !Bun.deepEquals([before.selector, before.ports], [after.selector, after.ports]);
 }
 
 function subjectsOf(kind: string, name: string): HistorySubject[] {

@@ -8,5 +8,7 @@
  * ```
  */
 
+export { readHistory } from "./read.ts";
 export { HistoryRecorder } from "./recorder.ts";
+export { historyFormat } from "./sharing.ts";
 export { type HistoryStore, openHistory } from "./store.ts";

@@ -1,16 +1,19 @@
 import { Deadline, sleep } from "#clock/mod.ts";
-import type { ClusterState, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import { type IncidentRecord, wasIsolated } from "#core/incidents/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import type { IncidentRecord } from "#core/incidents/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import type { HistoryPage, HistoryQuery, HistorySubject } from "#core/report/mod.ts";
-import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
+import { silentSpeakers } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Context, Runtime, Spawning } from "../context.ts";
 import type { IncidentRecorder } from "../incidents/mod.ts";
+import { AnnouncementRecorder } from "./announcements.ts";
 import { EditRecorder } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
 import { outageRows } from "./outage_rows.ts";
-import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
+import { sharedLimits } from "./shared_entries.ts";
+import { HistorySharing, type SharingContext } from "./sharing.ts";
+import type { HistoryStore, Recorded } from "./store.ts";
 
 /** Speakers' reports come in bursts and are compared once. */
 const collectMs = 500;
@@ -20,9 +23,9 @@ const burstMs = 2_000;
 /** A larger burst waits, because the controller is still writing the statuses of its Services. */
 const promptMax = 2_000;
 const statusesFirstMs = 10_000;
+/** A controller that was cut off itself finds a speaker silent for a moment when it returns. */
+const silentMinMs = 2_500;
 const sampleMs = 30 * 60_000;
-/** Moves with one cause on several nodes become one entry if they are no further apart than this. */
-const togetherMs = 5_000;
 
 /** An allocation or a release. It is smaller than its history entry, because thousands may wait to be written. */
 interface AllocationChange {
@@ -51,21 +54,21 @@ export class HistoryRecorder {
    * that.
    */
   readonly #held = new Map<string, string>();
-  /** How much of each entry in a speaker's own history was recorded, by node, and then by speaker process and entry. */
-  readonly #known = new Map<string, Map<string, Pick<HistoryEntry, "at" | "count">>>();
   /** The BGP sessions as last seen, by `node/peer`. */
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
   readonly edits: EditRecorder;
   readonly #collecting: Deadline;
+  readonly #sharing: HistorySharing | undefined;
   /** The record whose outages the store has. */
   #copied: IncidentRecord | undefined;
   #burst: AllocationChange[] = [];
   #fullAt: ReadonlyMap<string, number | undefined> = new Map();
 
+  readonly #startedAt: WallMs;
   readonly #listeners: (() => void)[] = [];
 
-  /** Records what the loop's events change, and the use of the pools at intervals. */
+  /** Records what the loop's events change, and the use of the pools at intervals. Without `shared`, nothing is stored in the API server. */
   constructor(
     private readonly context: Runtime &
       Spawning &
@@ -73,24 +76,30 @@ export class HistoryRecorder {
         incidents: Pick<IncidentRecorder, "record" | "seesCluster">;
       },
     readonly store: HistoryStore,
+    shared?: SharingContext,
   ) {
     const { loop, clock, signal, incidents, spawn } = context;
+    this.#startedAt = clock.now();
     // After a restart of this feature the Services are known already, and their addresses are no change.
     if (loop.state.allocations.phase !== "adopting")
       for (const { service, addresses } of loop.state.allocations.decisions())
         this.#held.set(service, addresses.join(", "));
+    const sharing = shared && new HistorySharing(shared, (change) => this.#write(change));
+    this.#sharing = sharing;
+    store.sharedKeys = () => sharing?.keys() ?? [];
+    const announcements = new AnnouncementRecorder(loop.state, incidents, store, (entry) => this.#add(entry));
     this.#collecting = new Deadline(clock, signal, () => {
-      for (const report of loop.state.speakers.announcers.states()) this.#readHistory(report);
-      this.#forgetDeletedSpeakers();
+      announcements.compare(clock.now());
       this.#compareSessions();
       if (incidents.seesCluster) this.#compareSilent();
     });
     loop.subscribe(({ event, services }) => {
       if (loop.state.allocations.phase !== "adopting")
         for (const service of services) this.#compareAddresses(service);
+      if (event.type === "safeMode") this.edits.safeModeSeen(event.isOn);
       if ("pod" in event) this.#collecting.within(collectMs);
     }, signal);
-    this.edits = new EditRecorder(context, (entry) => this.#add(entry));
+    this.edits = new EditRecorder(context, (entry) => this.#add(entry), loop.state.latest("safeMode")?.isOn);
     spawn(this.#samplePools());
   }
 
@@ -105,7 +114,15 @@ export class HistoryRecorder {
       this.#copied = record;
       this.#write((store) => store.setOutages(outageRows(record.outages)));
     }
-    return this.store.query(query);
+    this.#sharing?.refresh();
+    const page = this.store.query(query);
+    const sharedEntriesMax = this.#sharing?.isWorking ? sharedLimits.entriesMax : undefined;
+    return { ...page, kept: { ...page.kept, sharedEntriesMax } };
+  }
+
+  /** Stores what is still unwritten. Call it at shutdown. */
+  async flush(): Promise<void> {
+    await this.#sharing?.flush();
   }
 
   /** Calls back when an entry was added. */
@@ -160,98 +177,22 @@ export class HistoryRecorder {
     this.context.clock.after(burstMs, () => {
       const waiting = this.#burst.slice(singleMax);
       this.#burst = [];
-      const add = () => this.#write((store) => store.addWhenRead(waiting, allocationEntry));
+      const add = (): void =>
+        this.#write((store) => {
+          const newest = this.#sharing ? waiting.splice(-sharedLimits.entriesMax) : [];
+          store.addWhenRead(waiting, allocationEntry);
+          store.addAll(newest.map((each) => this.#shared(allocationEntry(each))));
+        });
       if (waiting.length > promptMax) this.context.clock.after(statusesFirstMs, add);
       else if (waiting.length > 0) add();
     });
-  }
-
-  #readHistory(report: SpeakerState): void {
-    const { node, startedAt, history = [], clockOffsetMs = 0 } = report;
-    const recorded = this.#known.getOrInsert(node, new Map());
-    for (const entry of history) {
-      const key = `${node} ${startedAt} ${entry.id}`;
-      const { at, count } = entry;
-      const known = recorded.get(key);
-      if (known?.at === at && known.count === count) continue;
-      if (
-        entry.protocol === "layer2" &&
-        wasIsolated(this.context.incidents.record, report, entry.startedAt, entry.from)
-      )
-        continue;
-      recorded.set(key, { at, count });
-      // The store keeps the subjects of an entry that grows, so it needs only those that a row shows, and new ones.
-      const firstNew = entry.addresses.length - (count - (known?.count ?? 0));
-      const addresses = entry.addresses.filter((_, index) => index < subjectsShownMax || index >= firstNew);
-      const times = { at: at + clockOffsetMs, startedAt: entry.startedAt + clockOffsetMs };
-      this.#add(this.#withOthers(key, this.#announcement(key, node, { ...entry, ...times, addresses })));
-    }
-    // A report has only the recent entries, and older ones never return to it.
-    const kept = new Set(history.map(({ id }) => `${node} ${startedAt} ${id}`));
-    for (const key of recorded.keys()) if (!kept.has(key)) recorded.delete(key);
-  }
-
-  #forgetDeletedSpeakers(): void {
-    const nodes = new Set(this.#state.speakers.all().map(({ node }) => node));
-    for (const node of this.#known.keys()) if (!nodes.has(node)) this.#known.delete(node);
-  }
-
-  #announcement(key: string, node: string, entry: HistoryEntry): Recorded {
-    const { kind, protocol, at, startedAt, count, from, to, why, tookMs, addresses } = entry;
-    const services = new Set(addresses.flatMap((address) => servicesBehind(this.#state, node, address)));
-    // A speaker knows only its own path. If other nodes send the routes too, the traffic has moved to them.
-    const isPathGone = protocol === "bgp" && (kind === "lost" || kind === "withdrawn");
-    const remaining = isPathGone ? remainingSenders(this.#state, node, services) : [];
-    const nodes = new Set([node, to, kind === "conflict" ? undefined : from]);
-    return {
-      ...{ key, protocol, at, startedAt, count, why, from, tookMs },
-      kind: remaining.length > 0 ? "moved" : kind,
-      to: to !== undefined ? [to] : remaining.length > 0 ? remaining : undefined,
-      subjects: [
-        ...[...nodes].flatMap((name) => (name === undefined ? [] : [{ is: "node", name } as const])),
-        ...addresses.slice(0, 1).map((name) => ({ is: "address", name }) as const),
-        ...Array.from(services, (name) => ({ is: "service", name }) as const),
-        ...addresses.slice(1).map((name) => ({ is: "address", name }) as const),
-      ],
-    };
-  }
-
-  /**
-   * A node's failure is reported by each node that takes over, and a route by each node that sends it. They become one
-   * entry.
-   */
-  #withOthers(key: string, entry: Recorded): Recorded {
-    const isMove = entry.kind === "moved" && entry.from !== undefined;
-    if (!isMove && entry.protocol !== "bgp") return entry;
-    const isAlike = (one: Recorded) =>
-      isMove ? one.from === entry.from : addressIn(one) === addressIn(entry);
-    const group = this.store
-      .recent(entry.kind, entry.startedAt - togetherMs)
-      .find((one) => one.protocol === entry.protocol && one.why?.code === entry.why?.code && isAlike(one));
-    if (!group || Math.abs(group.at - entry.at) > togetherMs) return entry;
-    if (group.key === key && !group.parts) return entry;
-    const parts = { ...(group.parts ?? { [group.key]: group.count }), [key]: entry.count };
-    return {
-      ...entry,
-      key: group.key,
-      parts,
-      // On layer 2 an address has one announcer, but many nodes send its route.
-      count: isMove
-        ? Object.values(parts).reduce((sum, count) => sum + count, 0)
-        : Math.max(...Object.values(parts)),
-      at: Math.max(group.at, entry.at),
-      startedAt: Math.min(group.startedAt, entry.startedAt),
-      to: entry.to && [...new Set([...(group.to ?? []), ...entry.to])],
-      tookMs: Math.max(group.tookMs ?? 0, entry.tookMs ?? 0) || undefined,
-      subjects: unique([...group.subjects, ...entry.subjects]),
-    };
   }
 
   #compareSessions(): void {
     const now = new Map<string, SeenSession>();
     const before = this.#sessions;
     const at = this.context.clock.now();
-    for (const { node, sessions } of this.#state.speakers.announcers.states()) {
+    for (const { node, sessions, clockOffsetMs = 0 } of this.#state.speakers.announcers.states()) {
       for (const { peer, state, lastError, ...session } of sessions) {
         const name = `${node}/${peer}`;
         const isUp = state === "Established";
@@ -259,6 +200,8 @@ export class HistoryRecorder {
         now.set(name, { isUp, since: session.downSince ?? session.since });
         // A session that was never up is not an outage.
         if (!before || (previous?.isUp ?? false) === isUp) continue;
+        // The first reports of the speakers arrive one by one.
+        if (!previous && session.since + clockOffsetMs < this.#startedAt) continue;
         const kind = isUp ? "session-up" : "session-down";
         const startedAt = isUp && previous ? previous.since : at;
         this.#add({
@@ -282,7 +225,9 @@ export class HistoryRecorder {
   }
 
   #compareSilent(): void {
-    const silent = silentSpeakers(this.#state);
+    const all = silentSpeakers(this.#state);
+    const silent = all.filter(({ at }) => !this.#silent || at + silentMinMs <= this.context.clock.now());
+    if (silent.length < all.length) this.#collecting.within(silentMinMs);
     const now = new Map(silent.map(({ node, at }) => [node, at]));
     const before = this.#silent;
     this.#silent = now;
@@ -306,7 +251,11 @@ export class HistoryRecorder {
   }
 
   #add(entry: Recorded): void {
-    this.#write((store) => store.add(entry));
+    this.#write((store) => store.add(this.#shared(entry)));
+  }
+
+  #shared(entry: Recorded): Recorded {
+    return this.#sharing?.add(entry) ?? entry;
   }
 
   /** A full disk stops the history, not the controller. */
@@ -326,12 +275,4 @@ function allocationEntry({ kind, at, service, addresses, pool, why }: Allocation
   if (pool !== undefined) subjects.push({ is: "pool", name: pool });
   const entry = { key: `${at} ${kind} ${service}`, kind, at, startedAt: at, count: 1, subjects };
   return why ? { ...entry, why, causes: [`Service/${service}`, "IPAddressPool/"] } : entry;
-}
-
-function addressIn({ subjects }: Recorded): string | undefined {
-  return subjects.find(({ is }) => is === "address")?.name;
-}
-
-function unique(subjects: readonly HistorySubject[]): HistorySubject[] {
-  return [...new Map(subjects.map((one) => [`${one.is} ${one.name}`, one])).values()];
 }

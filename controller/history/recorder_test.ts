@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from "bun:test";
 import type { HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import { configOf, session, speakerState, TestCluster } from "#core/cluster/testing/mod.ts";
+import { announcement, configOf, session, speakerState, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { watchForController } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
@@ -57,6 +57,31 @@ describe("HistoryRecorder", () => {
     ...{ id, kind: "moved", protocol: "layer2", at: clock.now(), startedAt: clock.now(), from: "node3", to },
     ...{ why: reason("announce.no-endpoints"), tookMs: 600 + count, count },
     addresses: Array.from({ length: count }, (_, index) => `192.0.2.${index + 1}`),
+  });
+
+  test("safe mode is recorded, with the user who has entered it in the console", () => {
+    cluster.send({ type: "safeMode", isOn: false });
+    recorder.edits.recordWriter("ConfigMap", "metallb-safe-mode", "alice", "console");
+    for (const isOn of [true, true, false]) cluster.send({ type: "safeMode", isOn });
+    expect(rows().map(({ kind, user }) => [kind, user])).toEqual([
+      ["safe-mode-left", undefined],
+      ["safe-mode-entered", "alice"],
+    ]);
+  });
+
+  test("an address returns when the node that had lost it is back, although its speaker has noticed nothing", async () => {
+    haveWeb();
+    const lost = {
+      ...moved(1, undefined, 1),
+      kind: "lost",
+      why: reason("move.no-successor", { from: "node3" }),
+    };
+    const node3 = speakerState({ node: "node3", announcements: [announcement("192.0.2.1")] });
+    await report([speakerState({ node: "node1", history: [lost] })]);
+    await clock.advance(10_000);
+    expect(rows().map(({ kind }) => kind)).toEqual(["lost"]);
+    for (let count = 0; count < 2; count++) await report([node3]);
+    expect(rows()).toMatchObject([{ kind: "returned", to: ["node3"] }, { kind: "lost" }]);
   });
 
   test("what a cut-off node took and gave back is not recorded; the failover of its own address is", async () => {

@@ -70,6 +70,8 @@ const steps: readonly string[] = [
 export class HistoryStore {
   readonly #database: Database;
   readonly #kept: HistoryPage["kept"];
+  /** The keys of the entries that no limit of size removes, because they are shared. */
+  sharedKeys: () => readonly string[] = () => [];
   #untilPrune = 0;
   /** The entries of {@link addWhenRead} that are not stored yet, the oldest first. */
   #unread: Unread<unknown>[] = [];
@@ -133,6 +135,12 @@ export class HistoryStore {
     for (const subject of row.subjects.slice(0, subjectsMax)) insert.run(id, subjectText(subject));
     for (const cause of causes.slice(0, subjectsMax)) insert.run(id, causeText(cause));
     if (row.edit) insert.run(id, knowsCauses);
+  }
+
+  /** Removes an entry, and returns it with the subjects that a row shows. */
+  take(key: string): Recorded | undefined {
+    const found = this.#database.query("DELETE FROM entry WHERE key = ? RETURNING body").get(key);
+    return found ? { key, ...JSON.parse((found as { body: string }).body) } : undefined;
   }
 
   /** Replaces the entries about outages. Their source is the record of incidents, where they still change. */
@@ -252,13 +260,16 @@ export class HistoryStore {
     const { entriesMax, ageMaxMs, isLasting } = this.#kept;
     this.#untilPrune = pruneEvery;
     this.#database.query("DELETE FROM entry WHERE at < ?").run(now - ageMaxMs);
-    this.#database
-      .query(
-        "DELETE FROM entry WHERE id IN (SELECT id FROM entry ORDER BY at DESC, id DESC LIMIT -1 OFFSET ?)",
-      )
-      .run(entriesMax);
-    const lastBeyond = "SELECT entry FROM subject ORDER BY entry DESC LIMIT 1 OFFSET ?";
-    if (!isLasting) this.#database.run(`DELETE FROM entry WHERE id <= (${lastBeyond})`, [memorySubjectsMax]);
+    const removeUnshared = (condition: string, count: number): unknown =>
+      this.#database
+        .query(`DELETE FROM entry WHERE ${condition} AND key NOT IN (SELECT value FROM json_each(?))`)
+        .run(count, JSON.stringify(this.sharedKeys()));
+    removeUnshared("id IN (SELECT id FROM entry ORDER BY at DESC, id DESC LIMIT -1 OFFSET ?)", entriesMax);
+    if (!isLasting)
+      removeUnshared(
+        "id <= (SELECT entry FROM subject ORDER BY entry DESC LIMIT 1 OFFSET ?)",
+        memorySubjectsMax,
+      );
   }
 
   #upgrade(): void {

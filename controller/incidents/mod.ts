@@ -2,4 +2,4 @@
 
 export { readIncidents } from "./read.ts";
 export { IncidentRecorder } from "./recorder.ts";
-export { closeStoredRecord, recordName } from "./stored.ts";
+export { closeStoredRecord, incidentsFormat } from "./stored.ts";

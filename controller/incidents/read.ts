@@ -2,7 +2,7 @@ import type { IncidentRecord } from "#core/incidents/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type Connection, hasLeader, readLease, resources } from "#k8s/mod.ts";
 import { leaseName } from "../leader/leadership.ts";
-import { decode, readStored } from "./stored.ts";
+import { decode, incidentsFormat } from "./stored.ts";
 
 /**
  * Reads the stored record of incidents for a command, which reaches only the API server. An outage that was ongoing at the last
@@ -13,7 +13,7 @@ export async function readIncidents({
   namespace,
   serverClock,
 }: Connection): Promise<{ record: IncidentRecord; now: WallMs }> {
-  const { text } = await readStored(client, namespace);
+  const { text } = await incidentsFormat.read(client, namespace);
   const lease = await client.get(resources.leases, leaseName, namespace).catch(() => undefined);
   const now = Math.round((await serverClock()).now());
   const leader = lease && {

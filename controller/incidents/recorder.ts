@@ -8,16 +8,15 @@ import {
   observeEveryMs,
   visibilityOf,
 } from "#core/incidents/mod.ts";
-import type { SteadyMs, WallMs } from "#core/time/mod.ts";
-import { errorMessage, hasCode } from "#k8s/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
+import { hasCode } from "#k8s/mod.ts";
 import type { Context, Spawning } from "../context.ts";
 import type { Leadership } from "../leader/leadership.ts";
-import { decode, encode, readStored, writeStored } from "./stored.ts";
+import { RecordSync } from "../stored_record.ts";
+import { decode, encode, incidentsFormat } from "./stored.ts";
 
 /** The time between two observations while the cluster changes. */
 const observeGapMs = 1_000;
-/** The time between two writes of the record, and the time after RBAC has refused one. */
-const syncGapMs = { usual: 10_000, refused: 600_000 };
 /** A leader that dies may not have written what it saw in its last seconds. */
 const unwrittenMs = 15_000;
 
@@ -26,11 +25,9 @@ const unwrittenMs = 15_000;
  * cluster, so that a standby misses nothing when the leader dies. Only the leader writes the record.
  */
 export class IncidentRecorder {
-  /** Why the record cannot be read or written. */
-  storeError: string | undefined;
   readonly #observer = new Observer();
   readonly #observing: Deadline;
-  readonly #syncing: Deadline;
+  readonly #sync: RecordSync;
   readonly #listeners: (() => void)[] = [];
   #shown = emptyRecord;
   #revision = 0;
@@ -38,8 +35,6 @@ export class IncidentRecorder {
   /** This is set while at least half of the speakers are unreachable, and says whether the API server has answered since. */
   #isolationCheck: { isAnswered: boolean } | undefined;
   #written: { record: IncidentRecord; text?: string } = { record: emptyRecord };
-  #sync: Promise<void> = Promise.resolve();
-  #syncFrom: SteadyMs = -Infinity;
 
   /** `earlier` is the {@link closedRecord} of a recorder that has failed in this process. */
   constructor(
@@ -48,13 +43,18 @@ export class IncidentRecorder {
     private readonly isStoring = true,
     earlier: IncidentRecord = emptyRecord,
   ) {
-    const { loop, clock, signal, spawn } = context;
+    const { loop, clock, signal } = context;
     if (earlier !== emptyRecord) this.#observer.learn(earlier, clock.now());
     this.#observing = new Deadline(clock, signal, () => this.#observe());
-    this.#syncing = new Deadline(clock, signal, () => spawn(this.#synchronise()));
+    this.#sync = new RecordSync(context, "incidents are", () => this.#readAndWrite());
     loop.subscribe((changes) => this.#changed(changes), signal);
     leadership.onChange(() => this.#syncSoon());
     this.#syncSoon();
+  }
+
+  /** Why the record cannot be read or written. */
+  get storeError(): string | undefined {
+    return this.#sync.error;
   }
 
   get record(): IncidentRecord {
@@ -80,7 +80,7 @@ export class IncidentRecorder {
   /** Stores until when this controller has observed. Call it at shutdown. */
   async flush(): Promise<void> {
     this.#written = { ...this.#written, record: emptyRecord };
-    if (this.isStoring && this.leadership.leads && !this.storeError) await this.#synchronise();
+    if (this.isStoring && this.leadership.leads && !this.storeError) await this.#sync.now();
   }
 
   #changed({ event }: StateChanges): void {
@@ -107,7 +107,7 @@ export class IncidentRecorder {
     const { client, namespace } = this.context;
     const check = { isAnswered: false };
     this.#isolationCheck = check;
-    check.isAnswered = await readStored(client, namespace).then(() => true, isRefusal);
+    check.isAnswered = await incidentsFormat.read(client, namespace).then(() => true, isRefusal);
     this.context.clock.after(observeEveryMs, () => {
       if (!check.isAnswered && this.#isolationCheck === check) this.#isolationCheck = undefined;
     });
@@ -125,37 +125,22 @@ export class IncidentRecorder {
   }
 
   #syncSoon(): void {
-    if (this.isStoring) this.#syncing.within(this.#syncFrom - this.context.clock.steady());
-  }
-
-  #synchronise(): Promise<void> {
-    const { clock, log } = this.context;
-    this.#sync = this.#sync
-      .then(() => this.#readAndWrite())
-      .catch((error: unknown) => {
-        if (!this.storeError) log.info("incidents are kept in memory only", { error: String(error) });
-        this.storeError = errorMessage(error);
-        this.#syncFrom = clock.steady() + syncGapMs[isRefusal(error) ? "refused" : "usual"];
-        this.#syncing.set(this.#syncFrom);
-      });
-    return this.#sync;
+    if (this.isStoring) this.#sync.soon();
   }
 
   async #readAndWrite(): Promise<void> {
     const { client, namespace, clock } = this.context;
     const { leadership } = this;
-    const { text: found, resourceVersion } = await readStored(client, namespace);
+    const { text: found, resourceVersion } = await incidentsFormat.read(client, namespace);
     if (found !== this.#written.text) this.#learn(found);
     const { record } = this;
     if (this.context.signal.aborted) return;
     if (leadership.leads && record !== this.#written.record) {
       const text = encode(record, Math.round(clock.now()), leadership.holders.own);
-      this.#syncFrom = clock.steady() + syncGapMs.usual;
-      this.#syncing.set(undefined);
-      await writeStored(leadership.client, namespace, { text, resourceVersion });
+      this.#sync.beginWrite();
+      await incidentsFormat.write(leadership.client, namespace, { text, resourceVersion });
       this.#written = { record, text };
     }
-    this.storeError = undefined;
   }
 
   #learn(text: string | undefined): void {

@@ -6,8 +6,9 @@ import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
 import { createApiServer } from "#sandbox/api_server/mod.ts";
 import { EventLoop } from "../event_loop.ts";
 import { Leadership } from "../leader/leadership.ts";
+import { storedBytesMax } from "../stored_record.ts";
 import { IncidentRecorder } from "./recorder.ts";
-import { decode, encode, readStored, recordName, storedBytesMax, writeStored } from "./stored.ts";
+import { decode, encode, incidentsFormat } from "./stored.ts";
 
 const namespace = "default";
 let clock: ManualClock;
@@ -80,7 +81,7 @@ test("an outage has its start, end and cause; a handover is none, and at rest no
   await outage(2, one);
   await pass(600);
   expect(one.link.writes).toBe(0);
-  expect(decode((await readStored(api.client, namespace)).text).outages).toMatchObject([
+  expect(decode((await incidentsFormat.read(api.client, namespace)).text).outages).toMatchObject([
     {
       service: "default/web",
       code: "announce.no-endpoints",
@@ -120,7 +121,7 @@ test("a standby misses nothing when the leader dies during an outage", async () 
   await outage(10, standby);
   await pass(80);
   expect(standby.periods()).toEqual(["up 20", "down 40", "up 80", "down 110", "up 200"]);
-  expect(decode((await readStored(api.client, namespace)).text).outages).toHaveLength(2);
+  expect(decode((await incidentsFormat.read(api.client, namespace)).text).outages).toHaveLength(2);
 });
 
 test.each([
@@ -164,12 +165,12 @@ test("without the right it still observes, and says why nothing is stored", asyn
 });
 
 test("an unreadable record stops nothing, and a later format stays", async () => {
-  await writeStored(api.client, namespace, { text: "AAAA" });
-  await api.client.patch(resources.configMaps, { name: recordName, namespace }, "merge", {
+  await incidentsFormat.write(api.client, namespace, { text: "AAAA" });
+  await api.client.patch(resources.configMaps, { name: incidentsFormat.configMap, namespace }, "merge", {
     binaryData: { "format-2.json.gz": "BBBB" },
   });
   await outage(20, await start());
-  const { binaryData } = await api.client.get(resources.configMaps, recordName, namespace);
+  const { binaryData } = await api.client.get(resources.configMaps, incidentsFormat.configMap, namespace);
   expect(decode(binaryData["format-1.json.gz"]).outages).toHaveLength(1);
   expect(binaryData["format-2.json.gz"]).toBe("BBBB");
 });

@@ -1,5 +1,4 @@
-/** Reads and writes the record of incidents, which is stored as gzipped JSON in a ConfigMap. */
-import { gunzipSync, gzipSync } from "node:zlib";
+/** The stored form of the record of incidents. */
 import * as v from "valibot";
 import {
   emptyRecord,
@@ -12,16 +11,9 @@ import {
   trimmed,
 } from "#core/incidents/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { ignoreMissing, type KubeClient, resources } from "#k8s/mod.ts";
+import type { KubeClient } from "#k8s/mod.ts";
+import { RecordFormat } from "../stored_record.ts";
 import { withRestoredReasons, withStoredReasons } from "./stored_reasons.ts";
-
-/** The name of the ConfigMap. */
-export const recordName = "metallb-incidents";
-/** Another format gets another key and field manager, so no release overwrites what it cannot read. */
-const format = { key: "format-1.json.gz", fieldManager: "metallb-incidents-1" };
-/** The limit of the compressed record. */
-export const storedBytesMax = 256 * 1024;
-const jsonBytesMax = 16 * 1024 * 1024;
 
 /**
  * The record was written `at` that time `by` that holder of the leader Lease. The leader writes every change, so nothing new has
@@ -29,28 +21,19 @@ const jsonBytesMax = 16 * 1024 * 1024;
  */
 const storedSchema = v.object({ ...recordSchema.entries, at: v.number(), by: v.optional(v.string()) });
 
-/** The record as the ConfigMap holds it. */
-export interface Stored {
-  /** The compressed record in base64. Both fields are undefined if there is no record yet. */
-  readonly text?: string;
-  readonly resourceVersion?: string;
-}
+export const incidentsFormat: RecordFormat<typeof storedSchema> = new RecordFormat(
+  "metallb-incidents",
+  1,
+  storedSchema,
+);
 
 /**
  * Compresses the record as of the time `at`, and drops outages until it fits. `by` is the writer's identity in the leader Lease.
  */
 export function encode(record: IncidentRecord, at: WallMs, by: string | undefined): string {
   const ended = withStoredReasons(endedAt(record, at));
-  for (
-    let most = Math.min(limits.outages, record.outages.length + (record.planned?.length ?? 0));
-    ;
-    most = Math.floor(most * 0.7)
-  ) {
-    const json = Buffer.from(JSON.stringify({ at, by, ...trimmed(ended, at, most) }));
-    const bytes = gzipSync(json);
-    if (most === 0 || (bytes.length <= storedBytesMax && json.length <= jsonBytesMax))
-      return bytes.toString("base64");
-  }
+  const count = Math.min(limits.outages, record.outages.length + (record.planned?.length ?? 0));
+  return incidentsFormat.encode(count, (most) => ({ at, by, ...trimmed(ended, at, most) }));
 }
 
 /**
@@ -59,22 +42,9 @@ export function encode(record: IncidentRecord, at: WallMs, by: string | undefine
  */
 export function decode(text: string | undefined, leader?: { holder: string; until: WallMs }): IncidentRecord {
   if (text === undefined) return emptyRecord;
-  try {
-    const json = gunzipSync(Buffer.from(text, "base64"), { maxOutputLength: jsonBytesMax }).toString();
-    const { at, by, ...stored } = v.parse(storedSchema, JSON.parse(json), { abortEarly: true });
-    const record = withRestoredReasons(stored);
-    return leader && leader.holder === by ? extended(record, at, leader.until) : record;
-  } catch (cause) {
-    throw new Error(`Cannot read ${format.key} of the ConfigMap ${recordName}: ${cause}`, { cause });
-  }
-}
-
-export async function readStored(client: KubeClient, namespace: string): Promise<Stored> {
-  const found = await client.get(resources.configMaps, recordName, namespace).catch(ignoreMissing);
-  return {
-    text: (found?.binaryData as Record<string, string> | undefined)?.[format.key],
-    resourceVersion: found?.metadata.resourceVersion,
-  };
+  const { at, by, ...stored } = incidentsFormat.decode(text);
+  const record = withRestoredReasons(stored);
+  return leader && leader.holder === by ? extended(record, at, leader.until) : record;
 }
 
 /**
@@ -87,26 +57,7 @@ export async function closeStoredRecord(
   closed: IncidentRecord,
   now: WallMs,
 ): Promise<void> {
-  const { text, resourceVersion } = await readStored(client, namespace);
+  const { text, resourceVersion } = await incidentsFormat.read(client, namespace);
   const record = merged(decode(text), closed);
-  await writeStored(client, namespace, { text: encode(record, now, undefined), resourceVersion });
-}
-
-/** Writes the record by server-side apply, because RBAC can then limit "create" to one name. */
-export async function writeStored(
-  client: KubeClient,
-  namespace: string,
-  { text, resourceVersion }: Stored,
-): Promise<void> {
-  const target = { name: recordName, namespace };
-  const object = {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { ...target, resourceVersion },
-    binaryData: { [format.key]: text },
-  };
-  await client.patch(resources.configMaps, target, "apply", object, {
-    fieldManager: format.fieldManager,
-    force: true,
-  });
+  await incidentsFormat.write(client, namespace, { text: encode(record, now, undefined), resourceVersion });
 }

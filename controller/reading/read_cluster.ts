@@ -2,11 +2,9 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import {
   type Connection,
-  connectKubernetes,
   errorMessage,
   hasCode,
   hasLeader,
-  type KubeClient,
   type KubeObject,
   type Logger,
   podOf,
@@ -14,7 +12,6 @@ import {
   type ResourceType,
   readLease,
   resources,
-  speakerSelector,
   watchForController,
   whenAllocatable,
 } from "#k8s/mod.ts";
@@ -25,6 +22,7 @@ import { leaseName } from "../leader/leadership.ts";
 import { watchOwnPods } from "../own_pods.ts";
 import { watchObjects } from "../watch_objects.ts";
 import { readLoggedFaults } from "./controller_logs.ts";
+import { connectToInstallation, type InstallationOptions, speakerLabels } from "./installation.ts";
 import { leaderFindings } from "./leader_findings.ts";
 import {
   type PublishedReports,
@@ -34,11 +32,8 @@ import {
 } from "./published_reports.ts";
 import { rejectedBySpeakers, statusKinds, WrittenStates } from "./written_states.ts";
 
-export interface ReadingOptions {
-  kubeconfig?: string;
-  namespace?: string;
+export interface ReadingOptions extends InstallationOptions {
   loadBalancerClass: string;
-  version: string;
   /** How long to wait for each answer. */
   limitMs: number;
 }
@@ -75,23 +70,22 @@ export interface ClusterReading {
  * answers, or if another one runs.
  */
 export async function readCluster(options: ReadingOptions): Promise<ClusterReading> {
-  const { kubeconfig, loadBalancerClass, version, limitMs } = options;
+  const { loadBalancerClass, limitMs } = options;
   const ended = new AbortController();
   const refused = new Set<string>();
-  const connection = await connectKubernetes({
-    kubeconfig,
-    namespace: options.namespace,
-    userAgent: `metallb/${version}`,
-  });
+  const connection = await connectToInstallation(options);
   const { client, namespace } = connection;
   // Permanent errors are reported at once; informers would retry forever.
-  await client.list(resources.ipAddressPools, { namespace }).catch(explainRefusal);
-  const clock = await connection.serverClock();
+  const [clock, labels] = await Promise.all([
+    connection.serverClock(),
+    speakerLabels(client, namespace),
+    client.list(resources.ipAddressPools, { namespace }).catch(explainRefusal),
+  ]);
   const api = { client, namespace, log: warningCollector(refused), clock, signal: ended.signal };
   const caches = watchForController({
     ...api,
     isOnlooker: true,
-    speakerLabels: await speakerLabels(client, namespace),
+    speakerLabels: labels,
   });
   const context = { ...api, caches, loop: new EventLoop(api, { loadBalancerClass, isSnapshot: true }) };
   const { state } = context.loop;
@@ -108,7 +102,8 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
       refused: [...refused],
       outOfDate: reports.flatMap(({ node, cachedSince }) => (cachedSince === undefined ? [] : node)).sort(),
       otherClasses: [...classes].filter((name) => name !== loadBalancerClass).sort(),
-      readSpeakers: () => within(limitMs, loadSpeakers(context), refused),
+      readSpeakers: async () =>
+        loadSpeakers(context, await within(limitMs, readSpeakerObjects(context), refused)),
       close: () => ended.abort(),
     };
   } catch (error) {
@@ -126,18 +121,25 @@ type Loaded = Pick<
 async function load(context: Context, limitMs: number): Promise<Loaded> {
   const { caches, loop } = context;
   watchObjects(context);
-  await Promise.all([
+  const [speakerObjects] = await Promise.all([
+    readSpeakerObjects(context),
     whenAllocatable(caches),
     caches.speakers.whenAnswered(),
     watchOwnPods(context, limitMs / 2),
   ]);
   new Configuration(context).start("standby");
   loop.send({ type: "role", role: "leader" });
-  return await loadSpeakers(context);
+  return loadSpeakers(context, speakerObjects);
 }
 
-async function loadSpeakers(context: Context): Promise<Loaded> {
-  const { client, namespace, loop } = context;
+/** What the speakers and the leader have written about the speakers. */
+interface SpeakerObjects extends Awaited<ReturnType<typeof readLeader>> {
+  objects: KubeObject[][];
+  configurationStates: KubeObject[];
+}
+
+async function readSpeakerObjects(context: Context): Promise<SpeakerObjects> {
+  const { client, namespace } = context;
   const list = async (kind: ResourceType): Promise<KubeObject[]> =>
     (await client.list(kind, { namespace }).catch((error) => noteRefusal(context, kind, error)))?.items ?? [];
   const [objects, configurationStates] = await Promise.all([
@@ -145,7 +147,11 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
     list(resources.configurationStates),
   ]);
   const own = configurationStates.find(({ metadata }) => metadata.name === "controller");
-  const { published, publishError, isControllerDown } = await readLeader(context, own);
+  return { objects, configurationStates, ...(await readLeader(context, own)) };
+}
+
+function loadSpeakers({ loop }: Context, speakerObjects: SpeakerObjects): Loaded {
+  const { objects, configurationStates, published, publishError, isControllerDown } = speakerObjects;
   const written = new WrittenStates(loop.state, objects, configurationStates);
   const unreported = new Set<string>();
   const sendSpeakers = (): void => {
@@ -215,18 +221,6 @@ async function hasConfigMap({ client, namespace }: Connection): Promise<boolean>
     () => true,
     () => false,
   );
-}
-
-/** The labels of the speakers' Pods. MetalLB's chart uses other ones than its manifests, and the Pods of our chart have both. */
-async function speakerLabels(client: KubeClient, namespace: string): Promise<string> {
-  const ofCharts = "app.kubernetes.io/component=speaker";
-  // If Pods may not be listed, the informer reports it.
-  const count = (labelSelector: string): Promise<number> =>
-    client.list(resources.pods, { namespace, labelSelector }).then(
-      ({ items }) => items.length,
-      () => 0,
-    );
-  return (await count(ofCharts)) > (await count(speakerSelector)) ? ofCharts : speakerSelector;
 }
 
 function explainRefusal(error: unknown): never {

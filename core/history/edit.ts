@@ -1,16 +1,20 @@
 import { isDraining } from "#core/cluster/mod.ts";
 import { type Annotated, annotationsOfKind, serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
 
 export type Edit = NonNullable<HistoryRow["edit"]>;
 export type EditedField = Edit["fields"][number];
 
-/** The part of an object that is compared. Of a Service or a Node only this product's annotations and a requested address count. */
+/** The part of an object that is compared. Of a Service or a Node only this product's annotations count, and a load balancer's requested address, selector and ports. */
 export interface Written extends Annotated {
   readonly labels?: Readonly<Record<string, string>>;
   readonly spec?: unknown;
+  readonly type?: string;
   readonly loadBalancerIP?: string;
+  readonly selector?: ServiceView["selector"];
+  readonly ports?: ServiceView["ports"];
 }
 
 /** The length limit of the JSON of all fields of one change. */
@@ -25,7 +29,9 @@ export function editOf(
   before: Written | undefined,
   after: Written | undefined,
 ): Edit | undefined {
-  const fields = differences([], partOf(object.kind, before), partOf(object.kind, after));
+  // A Service that changes its type is compared as what it has become.
+  const earlier = before && { ...before, type: after?.type };
+  const fields = differences([], partOf(object.kind, earlier), partOf(object.kind, after));
   if (fields.length === 0 && before && after) return undefined;
   let left = lengthMax;
   const kept: EditedField[] = [];
@@ -40,7 +46,7 @@ export function editOf(
   return { object, fields: kept, ...(kept.length < fields.length && { more: fields.length - kept.length }) };
 }
 
-function withheld({ path, before, after }: EditedField, why: "password" | "size"): EditedField {
+export function withheld({ path, before, after }: EditedField, why: "password" | "size"): EditedField {
   const hide = (value: unknown) => (value === undefined ? undefined : notStored);
   return { path, before: hide(before), after: hide(after), withheld: why };
 }
@@ -48,12 +54,23 @@ function withheld({ path, before, after }: EditedField, why: "password" | "size"
 /** Small and important fields come first, because the last ones may not fit. */
 function partOf(
   kind: string,
-  { labels = {}, annotations = {}, spec = {}, loadBalancerIP }: Written = {},
+  { labels = {}, annotations = {}, spec = {}, ...service }: Written = {},
 ): object {
   const kept = Object.entries(annotations).filter(([name]) => isConfiguration(kind, name));
   const metadata = { annotations: Object.fromEntries(kept) };
-  if (kind === "Service") return { metadata, spec: { loadBalancerIP: loadBalancerIP || undefined } };
+  if (kind === "Service") return { metadata, spec: serviceSpecOf(service) };
   return kind === "Node" ? { metadata } : { spec, metadata: { labels, ...metadata } };
+}
+
+function serviceSpecOf({ type, loadBalancerIP, selector, ports }: Written): object {
+  const served = ports?.map(({ name, protocol, port, targetName, targetPort = port }) => ({
+    ...(name !== "" && { name }),
+    ...{ protocol, port, targetPort: targetName ?? targetPort },
+  }));
+  return {
+    loadBalancerIP: loadBalancerIP || undefined,
+    ...(type === "LoadBalancer" && { selector, ports: served }),
+  };
 }
 
 /**

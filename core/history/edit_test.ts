@@ -70,3 +70,14 @@ test("of a list the items that went and came are shown, and all if only the orde
     added: ["b", "a"],
   });
 });
+
+test("a load balancer's selector and ports are recorded, and only the selector can be undone", () => {
+  const port = { name: "", protocol: "TCP", port: 80, nodePort: 30_000 };
+  const before = { type: "LoadBalancer", selector: { app: "web" }, ports: [port] };
+  const ofSelector = editOf(service, before, { ...before, selector: { app: "wbe" } });
+  expect(undoOf("changed", ofSelector)).toMatchObject({ patch: { spec: { selector: { app: "web" } } } });
+  const ofPorts = editOf(service, before, { ...before, ports: [{ ...port, targetPort: 8080 }] });
+  expect(fieldLines(ofPorts.fields[0]).added).toEqual(['{"protocol":"TCP","port":80,"targetPort":8080}']);
+  expect(undoOf("changed", ofPorts)).toEqual({ what: "impossible", lacks: "ports" });
+  expect(editOf(service, { ...before, type: "ClusterIP" }, before)).toBeUndefined();
+});

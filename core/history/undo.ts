@@ -9,7 +9,7 @@ export type Undo =
   | { what: "patch"; target: Target; patch: Fields }
   | { what: "create"; kind: Target["kind"]; text: string }
   | { what: "delete"; target: Target }
-  | { what: "impossible"; lacks: "password" | "size" };
+  | { what: "impossible"; lacks: "password" | "size" | "ports" };
 
 /** The change that reverts an edit. It touches only the edit's fields, so later changes of other fields stay. */
 export function undoOf(kind: HistoryRow["kind"], { object, fields, more }: Edit): Undo {
@@ -17,6 +17,9 @@ export function undoOf(kind: HistoryRow["kind"], { object, fields, more }: Edit)
   if (kind === "created") return { what: "delete", target };
   const lacks = fields.find((field) => field.withheld && field.before !== undefined)?.withheld;
   if (lacks || more) return { what: "impossible", lacks: lacks ?? "size" };
+  // A patch replaces the whole list, and the history lacks some fields of each port.
+  if (fields.some(({ path }) => path.join(".") === "spec.ports"))
+    return { what: "impossible", lacks: "ports" };
   if (kind !== "deleted") return { what: "patch", target, patch: withEarlierValues({}, fields) };
   const empty = { apiVersion, kind: target.kind, metadata: { name: target.name }, spec: {} };
   return { what: "create", kind: target.kind, text: JSON.stringify(withEarlierValues(empty, fields)) };

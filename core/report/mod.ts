@@ -12,7 +12,13 @@
  */
 
 export { addressesOnNodes } from "./addresses_on_nodes.ts";
-export { isJustCreated, isWaitingInVain, remainingSenders, servicesBehind } from "./announcements.ts";
+export {
+  answeringFor,
+  isJustCreated,
+  isWaitingInVain,
+  remainingSenders,
+  servicesBehind,
+} from "./announcements.ts";
 export { avoidsDeadNodes, deadNodes } from "./dead_pods.ts";
 export { failingNodes } from "./delivery.ts";
 export { settledEgress } from "./egress.ts";
@@ -39,7 +45,7 @@ export { type LossyCard, lossyCards } from "./lossy_cards.ts";
 export { selectorText, servicesWithoutEndpoints } from "./missing_pods.ts";
 export { isOnOtherCard } from "./network_faults.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
-export { clusterTraffic } from "./node_traffic.ts";
+export { addressRates, clusterTraffic } from "./node_traffic.ts";
 export { clusterOf } from "./nodes.ts";
 export { storedObject } from "./objects.ts";
 export { offNodes } from "./off_nodes.ts";

@@ -149,7 +149,7 @@ controller:
     # The new controller is ready before the old one stops.
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
-  # New: store the console's history on a volume, so that it survives restarts. This requires a single replica, and during an
+  # New: store the console's whole history on a volume, with the data for Undo. This requires a single replica, and during an
   # update the old Pod stops before the new Pod starts. A local volume ties the controller to one node permanently, and any
   # other volume does so until it is detached. While that node is down, new Services get an address only with
   # profile=recommended, which adds a second controller named <fullname>-standby.

@@ -16,6 +16,7 @@ spec:
     listKind: BGPPeerList
     plural: bgppeers
     singular: bgppeer
+    categories: [metallb]
   conversion:
     strategy: None
   versions:

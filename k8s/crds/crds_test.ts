@@ -66,7 +66,7 @@ function walk(schema: Schema, path: string): { path: string; schema: Schema }[] 
 }
 
 describe("k8s/crds", () => {
-  test("hold MetalLB's nine kinds with its printer columns, and the sessions' state with those of frr-k8s", () => {
+  test("hold MetalLB's nine kinds with its printer columns before ours, and the sessions' state with those of frr-k8s", () => {
     const shown = definitions.flatMap(({ definition: { spec } }) =>
       spec.versions.map(({ name, additionalPrinterColumns = [] }) => {
         const columns = additionalPrinterColumns.map(({ name, type, priority }) => `${name}:${type}${priority ?? ""}`);
@@ -75,14 +75,14 @@ describe("k8s/crds", () => {
     );
     expect(shown).toEqual([
       "BFDProfile v1beta1 | Passive Mode:boolean | Transmit Interval:integer | Receive Interval:integer | Multiplier:integer",
-      "BGPAdvertisement v1beta1 | IPAddressPools:string | IPAddressPool Selectors:string | Peers:string | Node Selectors:string10",
+      "BGPAdvertisement v1beta1 | IPAddressPools:string | IPAddressPool Selectors:string | Peers:string | Node Selectors:string | Service Selectors:string",
       "BGPPeer v1beta1 | Address:string | ASN:string | BFD Profile:string | Multi Hops:string",
       "BGPPeer v1beta2 | Address:string | ASN:string | BFD Profile:string | Multi Hops:string",
       "BGPSessionState v1beta1 | Node:string | Peer:string | VRF:string | BGP:string | BFD:string",
       "Community v1beta1 | ",
       "ConfigurationState v1beta1 | Result:string | ErrorSummary:string | Age:date",
-      "IPAddressPool v1beta1 | Auto Assign:boolean | Avoid Buggy IPs:boolean | Addresses:string",
-      "L2Advertisement v1beta1 | IPAddressPools:string | IPAddressPool Selectors:string | Interfaces:string | Node Selectors:string10",
+      "IPAddressPool v1beta1 | Auto Assign:boolean | Avoid Buggy IPs:boolean | Addresses:string | Assigned IPv4:integer | Available IPv4:integer | Assigned IPv6:integer | Available IPv6:integer10",
+      "L2Advertisement v1beta1 | IPAddressPools:string | IPAddressPool Selectors:string | Interfaces:string | Node Selectors:string | Service Selectors:string",
       "ServiceBGPStatus v1beta1 | Node:string | Service Name:string | Service Namespace:string",
       "ServiceL2Status v1beta1 | Allocated Node:string | Service Name:string | Service Namespace:string",
     ]);

@@ -14,6 +14,7 @@ spec:
     listKind: L2AdvertisementList
     plural: l2advertisements
     singular: l2advertisement
+    categories: [metallb]
   versions:
     - name: v1beta1
       served: true
@@ -31,7 +32,9 @@ spec:
         - name: Node Selectors
           type: string
           jsonPath: .spec.nodeSelectors
-          priority: 10
+        - name: Service Selectors
+          type: string
+          jsonPath: .spec.serviceSelectors
       subresources:
         status: {}
       schema:

@@ -44,5 +44,9 @@ export function createControllerServer({
   app.use(strictHeaders);
   app.route("/", createHealth(waitingFor));
   app.get("/metrics", compress(), serveMetrics(metrics));
+  // The API server passes no token on to a Pod, so `metallb get services` cannot use /api/v1. The speakers' /metrics show the same traffic.
+  app.get("/metrics/traffic", (c) =>
+    metrics?.addressRates ? c.json({ bitsPerSecond: metrics.addressRates() }) : c.notFound(),
+  );
   return { everything: withConsole(app), consoleOnly: withConsole(new Hono()) };
 }

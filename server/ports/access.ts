@@ -44,4 +44,6 @@ export interface PathAccessPort {
 export interface MetricsPort {
   contentType(accept: string): string;
   render(accept: string): Promise<string>;
+  /** The bits per second of each Service address, which only the controller knows. */
+  addressRates?(): Record<string, number>;
 }

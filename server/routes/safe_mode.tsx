@@ -2,13 +2,14 @@
 
 import { Hono } from "hono";
 import * as v from "valibot";
+import { safeModeName } from "#core/cluster/mod.ts";
 import { isSameOutcome } from "#core/report/mod.ts";
 import type { Refusal, SafeModePreview } from "../ports.ts";
 import { safeModePath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import { SafeModeRegion } from "../views/safe_mode/page.tsx";
 import { SafeModePreviewPage, SafeModeRefusal } from "../views/safe_mode/preview.tsx";
-import { type ConsoleEnv, type PageContext, tokenOf } from "./context.ts";
+import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
 import { notUnderstood } from "./forms.ts";
 import { refusalStatuses, show, showRegion } from "./show.tsx";
 
@@ -47,6 +48,7 @@ safeModeRoutes.post(safeModePath, async (c) => {
   if (!preview.ok) return await showRefusal(c, preview.refusal, isOn);
   if (outcome === undefined) return await showPreview(c, preview.value, false);
   if (!isSameOutcome(outcome, preview.value.outcome)) return await showPreview(c, preview.value, true);
+  c.var.port.recordWriter?.("ConfigMap", safeModeName, userOf(c));
   const written = await actions.setSafeMode(tokenOf(c), isOn);
   if (!written.ok) return await showRefusal(c, written.refusal, isOn);
   return c.redirect(`${safeModePath}?done=replace`, 303);

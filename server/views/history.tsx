@@ -21,7 +21,7 @@ export interface HistoryProps {
 }
 
 export function HistoryRegion({ history, query, nodes }: HistoryProps) {
-  const { entriesMax, ageMaxMs, isLasting } = history.kept;
+  const { entriesMax, ageMaxMs, isLasting, sharedEntriesMax } = history.kept;
   return (
     <div {...region(regionId, historyPath(query), ["history"])} class="stack">
       <ListToolbar
@@ -32,7 +32,8 @@ export function HistoryRegion({ history, query, nodes }: HistoryProps) {
       />
       <HistoryList hasHeadings rows={history.rows} />
       <p class="muted">
-        {t(isLasting ? "history.lasting" : "history.memory", {
+        {t(isLasting ? "history.lasting" : sharedEntriesMax ? "history.shared" : "history.memory", {
+          shared: sharedEntriesMax ?? 0,
           count: entriesMax,
           days: Math.round(ageMaxMs / dayMs),
         })}

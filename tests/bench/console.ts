@@ -2,7 +2,7 @@
  * Cost of a console page with 10,000 Services: all announced by 30 speakers, and with 9,900 not announced.
  * "first" is the first request after a change, "next" the request of another reader before the next change.
  */
-import { encode, writeStored } from "#controller/incidents/stored.ts";
+import { encode, incidentsFormat } from "#controller/incidents/stored.ts";
 import { limits } from "#core/incidents/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { fillCluster, openRealConsole, realToken } from "../console/real_console.ts";
@@ -108,7 +108,7 @@ function storeFullRecord(): Promise<void> {
     })),
     unknownUntil: [],
   };
-  return writeStored(api.client, "metallb-system", { text: encode(record, now, undefined) });
+  return incidentsFormat.write(api.client, "metallb-system", { text: encode(record, now, undefined) });
 }
 
 async function cpuMs(work: () => unknown): Promise<number> {

@@ -62,6 +62,12 @@ const benches: readonly Bench[] = [
     lacks: () => Cluster.missing(),
   },
   {
+    name: "terminal",
+    description: "on real Kubernetes: each command that reads a cluster, beside kubectl",
+    limitSeconds: 900,
+    lacks: () => Cluster.missing(),
+  },
+  {
     name: "marks",
     description: "on real Kubernetes: a power cut behind Traefik, with --mark-dead-pods",
     limitSeconds: 1_800,

@@ -1,7 +1,7 @@
 /** Every route of the console, as a tenant. Every name that the tenant may not see contains the mark. */
 
 import { afterEach, beforeAll, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { encode, writeStored } from "#controller/incidents/stored.ts";
+import { encode, incidentsFormat } from "#controller/incidents/stored.ts";
 import { emptyRecord } from "#core/incidents/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { annotate } from "#server/ports.ts";
@@ -116,7 +116,7 @@ describe("a tenant", () => {
       node: "node1",
     }));
     const faults = [{ ...times, kind: "cut-off", nodes: ["node1"] }];
-    await writeStored(client, ownNamespace, {
+    await incidentsFormat.write(client, ownNamespace, {
       text: encode({ ...emptyRecord, faults, outages }, Date.now()),
     });
     await cluster.startController();

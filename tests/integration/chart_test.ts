@@ -169,6 +169,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
         ...objects.map(({ kind, metadata }) => `${kind.toLowerCase()}s/${metadata.name}`),
         "configurationstates/controller",
         `leases/${leaseName}`,
+        "configmaps/metallb-history",
         "configmaps/metallb-incidents",
       ];
       const named = objects

@@ -119,6 +119,79 @@ describe("the administrator's verbs", () => {
     });
   }
 
+  test("get lists the Services as kubectl would, and says on stderr what it does not know", async () => {
+    const { stdout, stderr, code } = await metallb(["get", "svc", "-A"]);
+    const rows = stdout
+      .trimEnd()
+      .split("\n")
+      .map((line) => line.split(/ +/));
+    expect(rows).toEqual(
+      [
+        ["NAMESPACE", "NAME", "ADDRESS", "POOL", "MODE", "NODES", "STATE", "TRAFFIC"],
+        ["default", "late", "<none>", "<none>", "<none>", "<none>", "Pending", "<not-counted>"],
+        ["default", "mail", expect.any(String), "first-pool", "<none>", "<none>", "Down", "<not-counted>"],
+        [
+          "default",
+          "web",
+          expect.any(String),
+          "first-pool",
+          "layer2",
+          "node1",
+          "NotChecked",
+          "<not-counted>",
+        ],
+      ].map((row) => (row[1] === "mail" ? row.with(6, expect.stringMatching(/Down|Starting/)) : row)),
+    );
+    expect([code, stderr]).toEqual([0, expect.stringContaining("Not known: ")]);
+  });
+
+  test.each([
+    [["services", "node1", "-o", "name"], /^default\/web\n$/],
+    [["services", "web", "-o", "yaml"], /^items:\n {2}- namespace: default\n {4}name: web\n/],
+    [["services", "late", "-o", "wide", "--no-headers"], /^default +late .* Cluster +0 +\S.*\n$/],
+    [["pools", "-n", ownNamespace], /first-pool +192.0.2.1-192.0.2.2 +2\/2 +<none> +2 +layer2\n/],
+    [["nodes", "-o", "name"], /^node\/node1\nnode\/node2\n$/],
+    [["peers", "--json"], /"items": \[/],
+  ])("get %j", async (args, expected) => {
+    expect((await metallb(["get", ...args])).stdout).toMatch(expected);
+  });
+
+  test.each([
+    [["get", "svc", "--context", "other"], /context "?other/],
+    [["history", "default/wbe"], /no Service, node or address default\/wbe/],
+    [["history", "--since", "soon"], /Use a duration/],
+  ])("%j names its mistake", async (args, expected) => {
+    expect(await metallb(args)).toMatchObject({ code: 1, stderr: expect.stringMatching(expected) });
+  });
+
+  test("history shows what a controller that no longer runs has stored", async () => {
+    for (const subject of ["default/web", "web", (await cluster.addressesOf("web"))[0]])
+      expect((await metallb(["history", subject])).stdout).toMatch(
+        /^TIME .*\n.* UTC +Allocated +default\/web 192.0.2.\d +-\n$/,
+      );
+  });
+
+  test("status previews safe mode", async () => {
+    expect((await metallb(["status", "--preview-safe-mode"])).stdout).toStartWith(
+      "If you enter safe mode now:",
+    );
+  });
+
+  test.each([
+    ["metallb hi", "history"],
+    ["metallb get p", "pools peers"],
+    ["metallb get svc -o ''", "json yaml wide name"],
+    ["metallb status --con", "--context"],
+    ["metallb explain default/w", "default/web"],
+  ])("bash completes %s", async (line, expected) => {
+    const script = `metallb() { ${metallbCommand.join(" ")} "$@"; }; source <(metallb completion bash)
+      COMP_WORDS=(${line}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _metallb; echo "\${COMPREPLY[@]}"`;
+    const child = Bun.spawn(["bash", "-c", script], {
+      env: { ...process.env, KUBECONFIG: cluster.kubeconfig },
+    });
+    expect(await child.stdout.text()).toBe(`${expected}\n`);
+  });
+
   test("explain names the announcer, and the reason for each other node", async () => {
     const { stdout, code } = await metallb(["explain", "default/web"]);
     expect(stdout).toContain("default/web has 192.0.2.");

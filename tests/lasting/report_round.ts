@@ -2,6 +2,7 @@
 import type { RouterTraits, Shape } from "../network/shapes.ts";
 import { describeRound, diceFor, drawRound, drawRouter } from "./draw.ts";
 import { type Fault, faultKinds } from "./faults.ts";
+import { historyAgrees } from "./history_rule.ts";
 import { type MistakeName, mistakes } from "./mistakes.ts";
 import { ordinaryStreams } from "./ordinary_traffic.ts";
 import { outagesAgree, type Reading, statesAgree } from "./report_rules.ts";
@@ -75,6 +76,7 @@ export async function playReportRound(site: Site, network: Network, round: Repor
       ...outagesAgree(subject, await site.past(service.name)),
     );
   }
+  violations.push(...(await historyAgrees(site)));
   return { violations, losses: lossesSince(startedAt, lost) };
 }
 

@@ -130,6 +130,8 @@ export interface Site {
   states(): Promise<States>;
   /** What `metallb incidents NAME --json` prints. */
   past(service: string): Promise<Past>;
+  /** The last node to which `metallb history` says that each layer 2 Service has moved, by the name of the Service. */
+  toldAnnouncers(): Promise<Record<string, string | undefined>>;
   /** The node to which the client's requests for each layer 2 Service are delivered, by the name of the Service. */
   announcers(): Promise<Record<string, string | undefined>>;
   /** The product's writes to the API server since that time, except for the leader Lease and for token and access reviews. */

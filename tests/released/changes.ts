@@ -13,6 +13,10 @@ export const changes: ReadonlyMap<string, readonly string[]> = new Map([
   ["default .speaker.netAdmin = false", []],
   // It is auto, so that a short fault breaks no connection.
   ["metallb speaker --takeover-delay: default 0", []],
+  // The commands look for the speakers elsewhere only if metallb-system has none.
+  ...["bundle", "explain", "incidents", "status"].map(
+    (name) => [`metallb ${name} --namespace: default "metallb-system"`, []] as const,
+  ),
 ]);
 
 /** The names of features that were removed on purpose. docs/upgrading.md has a step for each. */

@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { type IncidentRecord, incidentsOf } from "#core/incidents/mod.ts";
 import { incidentCause } from "#core/report/shapes/mod.ts";
 import { words } from "#server/mod.ts";
-import { decode, encode, readStored } from "../../controller/incidents/stored.ts";
+import { decode, encode, incidentsFormat } from "../../controller/incidents/stored.ts";
 import { incidentCauseText } from "../../server/incident_text.ts";
 import { folderOf } from "./recordings.ts";
 import { type Release, releases } from "./release.ts";
@@ -26,7 +26,7 @@ async function open(release: Release): Promise<IncidentRecord> {
   const client = {
     get: async (_, name: string) => (name === configMap.metadata.name ? configMap : undefined),
   };
-  return decode((await readStored(client, "metallb-system")).text);
+  return decode((await incidentsFormat.read(client, "metallb-system")).text);
 }
 
 describe.each(Object.entries(recorded))("the record of %s", (_, release) => {

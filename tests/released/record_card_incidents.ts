@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Incident } from "#core/report/mod.ts";
-import { decode, recordName } from "../../controller/incidents/stored.ts";
+import { decode, incidentsFormat } from "../../controller/incidents/stored.ts";
 import { missing, TestCluster } from "../e2e/support/cluster.ts";
 import { ClusterLan } from "../e2e/support/lan.ts";
 import { demo, firstPool, l2Advertisement } from "../e2e/support/manifests.ts";
@@ -17,7 +17,7 @@ import { checkOutRelease, missingHistory, type Release, releases } from "./relea
 const nodes = ["node1", "node2", "node3"];
 const address = "172.31.9.240";
 const waitMs = 120_000;
-const getRecord = ["-n", "metallb-system", "get", "configmap", recordName];
+const getRecord = ["-n", "metallb-system", "get", "configmap", incidentsFormat.configMap];
 
 const lacking = missing("arping") ?? missingHistory();
 if (lacking) throw new Error(`Recording needs ${lacking}.`);

@@ -1,4 +1,4 @@
-import { jsonText, pad, printable } from "../../layout.ts";
+import { pad, printable } from "../../layout.ts";
 import { commandName, type Environment, languageOf, translator } from "../../translate.ts";
 import { type Finding, severityOf, valuesIn, wordsOf } from "./finding.ts";
 import { type FindingRow, findingTexts, frame } from "./texts.ts";
@@ -79,7 +79,7 @@ function markOf({ code }: Finding): Mark {
 }
 
 /** For programs: codes and values, with the English sentences beside them. */
-export function reportJson(findings: readonly Finding[], namespace: string, more: object = {}): string {
+export function reportData(findings: readonly Finding[], namespace: string, more: object = {}): object {
   const found = findings.map((each) => ({
     verdict: severityOf(each),
     area: areaOf(each),
@@ -89,7 +89,7 @@ export function reportJson(findings: readonly Finding[], namespace: string, more
   }));
   const counts = { ok: 0, note: 0, act: 0 };
   for (const { verdict } of found) counts[verdict]++;
-  return jsonText({ namespace, counts, findings: found, ...more });
+  return { namespace, counts, findings: found, ...more };
 }
 
 function areaOf({ code }: Finding): string {

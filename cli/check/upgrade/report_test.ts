@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { finding } from "./finding.ts";
-import { reportJson, reportText } from "./report.ts";
+import { reportData, reportText } from "./report.ts";
 import { findingTexts } from "./texts.ts";
 
 const placeholders = (texts: readonly (string | undefined)[]) =>
@@ -59,11 +59,11 @@ test("a reason inside a finding is written in the reader's language", () => {
   expect(reportText(findings, "lb", { LANG: "ko_KR.UTF-8" }).text).toContain(
     "IPAddressPool이 하나도 없습니다",
   );
-  expect(reportJson(findings, "lb")).toContain("no IPAddressPool is configured");
+  expect(JSON.stringify(reportData(findings, "lb"))).toContain("no IPAddressPool is configured");
 });
 
-test("reportJson() returns codes, values and sentences", () => {
-  const { counts, findings } = JSON.parse(reportJson([finding("service.ok", { count: 3 })], "lb"));
+test("reportData() returns codes, values and sentences", () => {
+  const { counts, findings } = reportData([finding("service.ok", { count: 3 })], "lb");
   expect(counts).toEqual({ ok: 1, note: 0, act: 0 });
   expect(findings).toEqual([
     {

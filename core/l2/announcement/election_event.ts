@@ -55,7 +55,12 @@ function arrivalOf(
 ): AddressArrival | undefined {
   const from = before?.winner;
   const back = { kind: "returned", why: reason("move.back", { to: node }) } as const;
-  if (isStarting) return after?.services.some((service) => incumbentOf(service) === node) ? back : undefined;
+  if (isStarting) {
+    const incumbents = after?.services.flatMap((service) => incumbentOf(service) ?? []) ?? [];
+    if (incumbents.includes(node)) return back;
+    if (incumbents.some((each) => member(each)?.state === "alive")) return undefined;
+    return { kind: "started", why: reason("move.speaker-started", { to: node }), startedAt: now };
+  }
   if (from === undefined) {
     if (!lost) return { kind: "started", why: reason("move.first"), startedAt: now };
     return { ...back, startedAt: lost.at, from: lost.from };

@@ -46,6 +46,12 @@ describe("electionEvent()", () => {
       { kind: "returned" },
     ],
     [
+      "the speaker starts, and no status names an announcer",
+      undefined,
+      { isStarting: true },
+      { kind: "started", why: { code: "move.speaker-started" } },
+    ],
+    [
       "the speaker restarts, and another had it",
       undefined,
       { isStarting: true, incumbentOf: () => "node2" },

@@ -129,9 +129,11 @@ export const announcementsTexts = {
     "BGPPeer {peer} has no graceful restart, so each update of the speakers interrupts {service}. Only one node has a route for it. The other nodes forward the connections of Services that have several",
   "speaker.ready-but-silent": "its Pod is ready, so a firewall on the node or a wrong MTU may be the cause",
   "move.first": "announced for the first time",
+  "move.speaker-started": "the speaker on node {to} has started",
   "move.node-lost": "node {from} stopped answering",
   "move.left": "the speaker on node {from} was stopped",
   "move.preferred": "node {to} comes first now",
+  "move.route-withdrawn": "node {from} has withdrawn its route, and other nodes still announce the address",
   "move.withdrawn": "the address is no longer announced",
   "announce.won-own-address":
     "node {node} announces {address}; the addresses of this Service go to different nodes where possible (metallb.io/addresses)",

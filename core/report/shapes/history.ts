@@ -21,7 +21,15 @@ export const historyKinds = {
   sessions: ["session-up", "session-down"],
   speakers: ["speaker-silent", "speaker-back"],
   configuration: ["created", "changed", "deleted"],
-  actions: ["drained", "undrained", "pinned", "unpinned", "pool-changed"],
+  actions: [
+    "drained",
+    "undrained",
+    "pinned",
+    "unpinned",
+    "pool-changed",
+    "safe-mode-entered",
+    "safe-mode-left",
+  ],
   outages: ["down", "partly-down"],
 } as const;
 
@@ -136,7 +144,10 @@ export const historyPageSchema = v.object({
     v.object({
       entriesMax: count,
       ageMaxMs: durationMs,
-      isLasting: about("Kept over a restart of the controller", flag),
+      isLasting: about("All of it is kept over a restart of the controller", flag),
+      sharedEntriesMax: v.optional(
+        about("How many recent entries all controllers share, and keep over a restart", count),
+      ),
     }),
   ),
 });

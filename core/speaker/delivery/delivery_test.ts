@@ -402,7 +402,7 @@ describe("a node that fails the check", () => {
     play(...cause(given));
     const to = last("answer").addresses[0].yieldingTo;
     play({ type: "released", address: "10.0.0.1", to, why: "claimed", at: 0 });
-    expect(speaker.state().moves).toMatchObject([{ from: "node1", to, why: { code } }]);
+    expect(speaker.state().moves).toMatchObject([{ from: "node1", to, why: { code } }, { to: "node1" }]);
   });
 
   test("withdraws its routes only while a node that passes has a router", () => {

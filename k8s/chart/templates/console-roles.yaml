@@ -16,7 +16,7 @@ rules:
     verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [kube-proxy, metallb-incidents, metallb-safe-mode]
+    resourceNames: [kube-proxy, metallb-history, metallb-incidents, metallb-safe-mode]
     verbs: [get]
   # Without BGPPeers, which can hold passwords.
   - apiGroups: [metallb.io]
@@ -64,6 +64,6 @@ rules:
     verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [kube-proxy, metallb-incidents]
+    resourceNames: [kube-proxy, metallb-history, metallb-incidents]
     verbs: [get]
 {{- end }}

@@ -15,7 +15,7 @@ spec:
   selector:
     {{- include "metallb.selectorLabels" . | nindent 4 }}
     app.kubernetes.io/component: controller
-  # Each replica has its own history.
+  # Only the leader knows why a Service is waiting for an address.
   sessionAffinity: ClientIP
   ports:
     - { name: {{ $scheme }}, port: {{ $port }}, targetPort: console, appProtocol: {{ $scheme }}, protocol: TCP }

@@ -113,10 +113,10 @@ rules:
     resources: [configmaps]
     resourceNames: [metallb-safe-mode]
     verbs: [list, watch]
-  # The record of incidents.
+  # The recent history, and the record of incidents.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [metallb-incidents]
+    resourceNames: [metallb-history, metallb-incidents]
     verbs: [get, create, patch]
   # Leader election; "create" cannot be limited to a name.
   - apiGroups: [coordination.k8s.io]

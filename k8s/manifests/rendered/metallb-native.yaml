@@ -19,6 +19,8 @@ metadata:
 spec:
   group: metallb.io
   names:
+    categories:
+    - metallb
     kind: BFDProfile
     listKind: BFDProfileList
     plural: bfdprofiles
@@ -169,6 +171,8 @@ metadata:
 spec:
   group: metallb.io
   names:
+    categories:
+    - metallb
     kind: BGPAdvertisement
     listKind: BGPAdvertisementList
     plural: bgpadvertisements
@@ -187,7 +191,9 @@ spec:
       type: string
     - jsonPath: .spec.nodeSelectors
       name: Node Selectors
-      priority: 10
+      type: string
+    - jsonPath: .spec.serviceSelectors
+      name: Service Selectors
       type: string
     name: v1beta1
     schema:
@@ -461,6 +467,8 @@ spec:
       - v1
   group: metallb.io
   names:
+    categories:
+    - metallb
     kind: BGPPeer
     listKind: BGPPeerList
     plural: bgppeers
@@ -1009,6 +1017,8 @@ metadata:
 spec:
   group: metallb.io
   names:
+    categories:
+    - metallb
     kind: Community
     listKind: CommunityList
     plural: communities
@@ -1231,6 +1241,8 @@ metadata:
 spec:
   group: metallb.io
   names:
+    categories:
+    - metallb
     kind: IPAddressPool
     listKind: IPAddressPoolList
     plural: ipaddresspools
@@ -1247,6 +1259,19 @@ spec:
     - jsonPath: .spec.addresses
       name: Addresses
       type: string
+    - jsonPath: .status.assignedIPv4
+      name: Assigned IPv4
+      type: integer
+    - jsonPath: .status.availableIPv4
+      name: Available IPv4
+      type: integer
+    - jsonPath: .status.assignedIPv6
+      name: Assigned IPv6
+      type: integer
+    - jsonPath: .status.availableIPv6
+      name: Available IPv6
+      priority: 10
+      type: integer
     name: v1beta1
     schema:
       openAPIV3Schema:
@@ -1539,6 +1564,8 @@ metadata:
 spec:
   group: metallb.io
   names:
+    categories:
+    - metallb
     kind: L2Advertisement
     listKind: L2AdvertisementList
     plural: l2advertisements
@@ -1557,7 +1584,9 @@ spec:
       type: string
     - jsonPath: .spec.nodeSelectors
       name: Node Selectors
-      priority: 10
+      type: string
+    - jsonPath: .spec.serviceSelectors
+      name: Service Selectors
       type: string
     name: v1beta1
     schema:
@@ -2120,6 +2149,7 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
+  - metallb-history
   - metallb-incidents
   resources:
   - configmaps
@@ -2300,6 +2330,7 @@ rules:
   - ""
   resourceNames:
   - kube-proxy
+  - metallb-history
   - metallb-incidents
   resources:
   - configmaps
@@ -2331,6 +2362,7 @@ rules:
   - ""
   resourceNames:
   - kube-proxy
+  - metallb-history
   - metallb-incidents
   - metallb-safe-mode
   resources:

@@ -8,6 +8,8 @@ export const en = {
   "history.lasting": "Kept on disk: the last {days} days, up to {count} entries.",
   "history.memory":
     "Kept in memory until the controller restarts: the last {days} days, up to {count} entries. A volume keeps it longer.",
+  "history.shared":
+    "The last {shared} entries of {days} days survive a restart of the controllers. Up to {count} entries are kept until then. A volume keeps more.",
   "history.group.addresses": "Addresses",
   "history.group.announcements": "Announcements",
   "history.group.sessions": "Sessions",
@@ -34,12 +36,14 @@ export const en = {
   "history.last": "Last {duration}",
   "history.until": "Until",
   "history.with": "with {manager}",
-  "history.group.actions": "Drain, pin and move",
+  "history.group.actions": "Drain, pin, move and safe mode",
   "history.kind.drained": "Drained",
   "history.kind.undrained": "Drain ended",
   "history.kind.pinned": "Pinned",
   "history.kind.unpinned": "Unpinned",
   "history.kind.pool-changed": "Pool changed",
+  "history.kind.safe-mode-entered": "Safe mode entered",
+  "history.kind.safe-mode-left": "Safe mode left",
   "history.allocated": "{count} allocations",
   "history.released": "{count} releases",
   "history.addresses": "{count} address|{count} addresses",
@@ -63,6 +67,7 @@ export const en = {
   "history.undo": "Undo",
   "history.changedAgain": "Changed again since. Undo also reverts that.",
   "history.lacks.password": "No Undo: it needs the earlier password, which the history does not store.",
+  "history.lacks.ports": "No Undo: the history does not store every field of a port.",
   "history.lacks.size": "No Undo: the change is too large for the history.",
 } as const;
 
@@ -76,6 +81,8 @@ export const ko: Record<keyof typeof en, string> = {
   "history.lasting": "디스크에 보관: 최근 {days}일, 최대 {count}건",
   "history.memory":
     "컨트롤러를 재시작할 때까지 메모리에 보관: 최근 {days}일, 최대 {count}건. 볼륨을 연결하면 계속 보관합니다.",
+  "history.shared":
+    "최근 {days}일의 마지막 {shared}건은 컨트롤러를 재시작해도 남습니다. 재시작 전까지는 최대 {count}건을 보관합니다. 볼륨을 연결하면 더 많이 보관합니다.",
   "history.group.addresses": "주소",
   "history.group.announcements": "광고",
   "history.group.sessions": "세션",
@@ -102,12 +109,14 @@ export const ko: Record<keyof typeof en, string> = {
   "history.last": "최근 {duration}",
   "history.until": "이 날까지",
   "history.with": "(도구: {manager})",
-  "history.group.actions": "드레인, 고정, 이동",
+  "history.group.actions": "드레인, 고정, 이동, 안전 모드",
   "history.kind.drained": "드레인",
   "history.kind.undrained": "드레인 해제",
   "history.kind.pinned": "주소 고정",
   "history.kind.unpinned": "고정 해제",
   "history.kind.pool-changed": "풀 변경",
+  "history.kind.safe-mode-entered": "안전 모드 시작",
+  "history.kind.safe-mode-left": "안전 모드 종료",
   "history.allocated": "할당 {count}건",
   "history.released": "반납 {count}건",
   "history.addresses": "주소 {count}개",
@@ -132,5 +141,6 @@ export const ko: Record<keyof typeof en, string> = {
   "history.changedAgain": "이후에 다시 변경되었습니다. 되돌리면 그 변경도 취소됩니다.",
   "history.lacks.password":
     "되돌릴 수 없습니다. 이전 비밀번호가 필요하지만 이력에는 비밀번호를 저장하지 않습니다.",
+  "history.lacks.ports": "되돌릴 수 없습니다. 이력에는 포트의 모든 필드가 저장되지 않습니다.",
   "history.lacks.size": "되돌릴 수 없습니다. 변경 내용이 너무 커서 이력에 다 저장하지 못했습니다.",
 };

@@ -131,9 +131,11 @@ export const announcementsKo = {
     "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 {service} 서비스가 잠시 중단됩니다. 이 서비스의 경로는 한 노드에만 있습니다. 경로가 여러 개인 서비스의 연결은 다른 노드가 전달합니다",
   "speaker.ready-but-silent": "파드는 Ready이므로 노드의 방화벽이나 잘못된 MTU가 원인일 수 있습니다",
   "move.first": "처음으로 광고했습니다",
+  "move.speaker-started": "{to} 노드의 스피커가 시작되었습니다",
   "move.node-lost": "{from} 노드에 장애가 났습니다",
   "move.left": "{from} 노드의 스피커가 중지되었습니다",
   "move.preferred": "이제 {to} 노드가 우선합니다",
+  "move.route-withdrawn": "{from} 노드가 경로를 철회했으며, 다른 노드는 주소를 계속 광고합니다",
   "move.withdrawn": "더 이상 이 주소를 광고하지 않습니다",
   "announce.won-own-address":
     "{node} 노드가 {address} 주소를 광고합니다. 이 서비스의 주소는 가능한 한 서로 다른 노드에 배치됩니다(metallb.io/addresses)",

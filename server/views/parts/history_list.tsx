@@ -2,7 +2,7 @@
 
 import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
 import { roundedLength } from "../../incident_text.ts";
-import { historyPath, peerPath, poolPath, speakerPath } from "../paths.ts";
+import { historyPath, peerPath, poolPath, safeModePath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { Section } from "./blocks.tsx";
 import { Folded } from "./folded.tsx";
@@ -26,6 +26,7 @@ const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
   withdrawn: "warning",
   released: "warning",
   drained: "info",
+  "safe-mode-entered": "warning",
 };
 
 /** Events along a line, newest first. */
@@ -164,7 +165,7 @@ function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
   }
   if (is === "peer") return <a href={peerPath(second)}>{`${first} → ${second}`}</a>;
   if (first === "IPAddressPool") return <a href={poolPath(second)}>{name}</a>;
-  return <a href="/configuration">{name}</a>;
+  return <a href={first === "ConfigMap" ? safeModePath : "/configuration"}>{name}</a>;
 }
 
 function Cause({ row: { why, text, user, manager } }: { row: HistoryRow }) {

@@ -106,7 +106,7 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
   /** With the definitions and rights of an earlier release the controller works, and warns only that it cannot see safe mode. */
   async function startOnEarlierRelease(): Promise<void> {
     await plane.audit.intend(
-      /^controller (patch .*|get configmaps\/metallb-incidents|list configmaps\/metallb-safe-mode): 403 /,
+      /^controller (patch .*|get configmaps\/metallb-(history|incidents)|list configmaps\/metallb-safe-mode): 403 /,
     );
     await install(
       await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),

@@ -5,6 +5,7 @@ import { callersOf } from "../../bench/kubernetes/callers.ts";
 import { Installed } from "../../bench/kubernetes/installed.ts";
 import type { Program } from "../../bench/kubernetes/programs.ts";
 import { type HeldConnections, holdConnections } from "../../e2e/support/held_connections.ts";
+import { replayed } from "../../lasting/history_rule.ts";
 import type { Network } from "../../lasting/rules.ts";
 import {
   type Admin,
@@ -173,6 +174,11 @@ export class ClusterSite implements Site {
   async past(name: string): Promise<Past> {
     using terminal = new Terminal(this.#cluster);
     return JSON.parse(await terminal.run(`metallb incidents default/${name} --json`));
+  }
+
+  async toldAnnouncers(): Promise<Record<string, string | undefined>> {
+    using terminal = new Terminal(this.#cluster);
+    return replayed(JSON.parse(await terminal.run("metallb history --json")).items);
   }
 
   /** Reads the ARP and NDP caches of the machine that sends the requests into the pool's subnet. */

@@ -16,6 +16,7 @@ spec:
     listKind: BFDProfileList
     plural: bfdprofiles
     singular: bfdprofile
+    categories: [metallb]
   versions:
     - name: v1beta1
       served: true

@@ -19,6 +19,7 @@ spec:
     listKind: BGPPeerList
     plural: bgppeers
     singular: bgppeer
+    categories: [metallb]
   conversion:
     {{- if include "metallb.hasWebhooks" . }}
     strategy: Webhook

@@ -16,6 +16,7 @@ spec:
     listKind: CommunityList
     plural: communities
     singular: community
+    categories: [metallb]
   versions:
     - name: v1beta1
       served: true

@@ -16,6 +16,7 @@ spec:
     listKind: IPAddressPoolList
     plural: ipaddresspools
     singular: ipaddresspool
+    categories: [metallb]
   versions:
     - name: v1beta1
       served: true
@@ -30,6 +31,19 @@ spec:
         - name: Addresses
           type: string
           jsonPath: .spec.addresses
+        - name: Assigned IPv4
+          type: integer
+          jsonPath: .status.assignedIPv4
+        - name: Available IPv4
+          type: integer
+          jsonPath: .status.availableIPv4
+        - name: Assigned IPv6
+          type: integer
+          jsonPath: .status.assignedIPv6
+        - name: Available IPv6
+          type: integer
+          jsonPath: .status.availableIPv6
+          priority: 10
       subresources:
         status: {}
       schema:

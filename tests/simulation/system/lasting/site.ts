@@ -1,9 +1,11 @@
 /** The simulator as a site for the rounds of tests/lasting. */
 
 import { readPast } from "#cli/inspect/read_past.ts";
+import { connectToInstallation, readHistory } from "#controller/mod.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import type { Device } from "../../../lasting/compared_draw.ts";
+import { replayed } from "../../../lasting/history_rule.ts";
 import type { Network } from "../../../lasting/rules.ts";
 import {
   type Admin,
@@ -238,6 +240,17 @@ export class SimulatedSite implements Site {
       );
       this.lan.scheduler.trace("incidents", `${name} ${JSON.stringify(past)}`);
       return past;
+    });
+  }
+
+  toldAnnouncers(): Promise<Record<string, string | undefined>> {
+    return processWithToken("history", this.lan.kernel.process.host, adminToken).run(async () => {
+      const history = await readHistory(
+        await connectToInstallation({ namespace: ownNamespace, version: "simulated" }),
+      );
+      const { rows } = history({ search: "", group: "announcements", page: 1, pageSize: 1_000 });
+      this.lan.scheduler.trace("history", JSON.stringify(rows));
+      return replayed(rows.toReversed());
     });
   }
 
