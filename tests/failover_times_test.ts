@@ -39,6 +39,16 @@ function relations(t: typeof times, intervalMs: number): [reason: string, longer
       t.overloadedBfdDetectionMs,
       t.heavyLossDelayMs,
     ],
+    [
+      "a flooded member must have had a few retransmissions before memberlist's verdict counts",
+      t.memberlistVerdictMs,
+      3 * retransmissionMs,
+    ],
+    [
+      "a flooded node must distrust its link until Kubernetes could have declared the silent node unreachable",
+      t.floodDistrustMs,
+      nodeUnreachableMs,
+    ],
     ["without forwarding, a short fault must be over before an address moves", t.waitingDelayMs, rejoinMs],
     [
       "a delayed failover must not count as evidence against the takeover delay",

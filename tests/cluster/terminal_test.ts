@@ -63,6 +63,8 @@ onCluster("the terminal", { rights: "profile", objects }, () => {
     await untilSaid("history default/counter", /stopped answering.*comes first now/s);
     await untilOn(home);
 
+    const sessionsUp = async () => (await untilSaid("history", "Session up")).match(/Session up/g).length;
+    const sessionsUpBefore = await sessionsUp();
     await system("delete", "pods", "-l", "component=controller");
     await untilRolledOut();
     await untilOn(home);
@@ -76,7 +78,7 @@ onCluster("the terminal", { rights: "profile", objects }, () => {
     await untilSaid("explain default/counter", /Last moves:.*stopped answering/s);
     await untilSaid(`get peers ${home}`, /ipv4 .* Established +<none> +1\n/);
     // The new controllers have found the sessions up, which is no event.
-    expect((await untilSaid("history", "Session up")).match(/Session up/g)).toHaveLength(2 * nodes.length);
+    expect(await sessionsUp()).toBe(sessionsUpBefore);
   });
 
   if (isAll)

@@ -122,7 +122,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
     const exposed = recorded();
     expect(await usersOf(exposed)).toEqual(["system:serviceaccount:metallb-system:controller"]);
 
-    // The new image runs with the old manifest, which has no token for the speakers.
+    // The new image runs with the old manifest, which has no token for the speakers and no permission to store the history.
+    await audit.intend(/^controller get configmaps\/metallb-history: 403 /);
     await system(
       "set",
       "image",
