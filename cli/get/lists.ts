@@ -18,7 +18,7 @@ import type { ListName } from "./command.ts";
 export interface Source {
   readonly state: ClusterState;
   readonly words: Words;
-  /** It is undefined if no speaker counts traffic. */
+  /** The traffic of each address. The field is absent if no speaker counts traffic. */
   readonly rates?: AddressRates;
 }
 

@@ -16,7 +16,7 @@ import type { Recorded } from "./store.ts";
 export const sharedLimits = { entriesMax: 1_000, ageMaxMs: 7 * 86_400_000 } as const;
 /** Two controllers see the same event within this time. */
 const sameEventMs = 5_000;
-/** Of a larger edit, the other controller learns only which fields have changed. */
+/** If the JSON of an edit is longer than this, the ConfigMap stores the names of the changed fields without their values. */
 const editLengthMax = 1_024;
 const fieldsMax = 10;
 const subjectsMax = 2_000;

@@ -49,7 +49,7 @@ export const overloadPart = optionalPart({
 interface LossyCard {
   /** An earlier reading of the counters may predate the traffic that causes the loss, and so make its rate look lower. */
   readonly since: SteadyMs;
-  /** It is undefined as long as all addresses of the card stay. */
+  /** The addresses that stay on the card because of their traffic. The field is absent while no address is to be moved. */
   busyAddresses?: readonly string[];
 }
 
