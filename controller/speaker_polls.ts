@@ -1,11 +1,14 @@
-import type { SpeakerPodView, SpeakerRefusal, SpeakerState } from "#core/cluster/mod.ts";
+import type { ClusterState, SpeakerPodView, SpeakerRefusal, SpeakerState } from "#core/cluster/mod.ts";
 import { silentSpeakers } from "#core/report/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 import type { Context, Runtime, Spawning } from "./context.ts";
 import { lostIn, pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
 import type { SpeakerToken } from "./speaker_token.ts";
 
 const problemsMax = 16;
+/** On a link that loses packets, TCP pauses for seconds, and one of the next connections usually gets through. */
+const lossyGraceMs = 30_000;
 
 interface Poll {
   readonly view: SpeakerPodView;
@@ -13,6 +16,8 @@ interface Poll {
   /** Aborting this controller makes the poll ask at once whether the speaker is still there. */
   doubt: AbortController;
   isLoggedSilent: boolean;
+  /** When the first request since the last answer has failed. */
+  failingSince?: SteadyMs;
   /** The errors since the last answer. A dead node alternates between a timeout and a failed ARP, which is no news. */
   readonly problems: Set<string>;
 }
@@ -79,6 +84,7 @@ export class SpeakerPolls {
     const pod = poll.view.name;
     if (poll.isLoggedSilent) log.info("speaker answers again", { node: state.node });
     poll.isLoggedSilent = false;
+    poll.failingSince = undefined;
     poll.problems.clear();
     // A node that fails closes no connection, but the other speakers report it within a second.
     const lost = lostIn(state).difference(lostIn(loop.state.speakers.get(pod)?.state));
@@ -98,8 +104,10 @@ export class SpeakerPolls {
   }
 
   #silent(poll: Poll, problem: string): void {
-    const { loop, log } = this.context;
+    const { loop, log, clock } = this.context;
     const { name: pod, nodeName } = poll.view;
+    poll.failingSince ??= clock.steady();
+    if (clock.steady() < poll.failingSince + lossyGraceMs && isBehindLoss(loop.state, pod)) return;
     if (poll.isLoggedSilent && loop.state.speakers.get(pod)?.silent && poll.problems.has(problem)) return;
     if (poll.problems.size >= problemsMax) poll.problems.clear();
     poll.problems.add(problem);
@@ -109,6 +117,17 @@ export class SpeakerPolls {
     log.warn("speaker does not answer", { node: nodeName, error: problem });
     poll.isLoggedSilent = true;
   }
+}
+
+/** Whether packet loss, on the speaker's node or on the controller's, may explain a failed request while the other speakers still hear this one. */
+function isBehindLoss({ speakers }: ClusterState, pod: string): boolean {
+  const reports = speakers.announcers.states();
+  const node = speakers.get(pod)?.node ?? "";
+  return (
+    reports.some((report) => report.node === node) &&
+    reports.some(({ overloads, overloadedNodes }) => overloads ?? overloadedNodes) &&
+    !reports.some((report) => lostIn(report).has(node))
+  );
 }
 
 /** Declares every speaker unreachable after the polls have stopped, so that the last reports do not count as current. */

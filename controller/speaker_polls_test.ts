@@ -67,6 +67,23 @@ test("a speaker that hangs is silent two seconds after another reports it dead",
   expect(silent()).toEqual(["node2"]);
 });
 
+test("beside packet loss, a speaker that the others hear is silent only after half a minute, or when they lose it", async () => {
+  const lossy = speakerState({ version: 2, overloadedNodes: ["node2"] });
+  const patient = await poll();
+  patient.states.delete("node2");
+  await patient.report(lossy);
+  await patient.clock.advance(40_000);
+  expect(patient.silent()).toEqual([]);
+  await patient.clock.advance(15_000);
+  expect(patient.silent()).toEqual(["node2"]);
+
+  const { clock, states, report, silent } = await poll();
+  states.delete("node2");
+  await report({ ...lossy, members: node2Failed.members });
+  await clock.advance(2_000);
+  expect(silent()).toEqual(["node2"]);
+});
+
 test("a speaker that is reported dead and still answers is asked once, and never counts as silent", async () => {
   const { clock, polls, report, silent } = await poll();
   polls.length = 0;

@@ -90,7 +90,12 @@ function loadsByDestination(shape: Shape): Load[][] {
     // The router divides the load among all speakers. TCP, and so BGP, does not work when nine of ten packets are lost.
     return all({ service, links: speakersOf(shape).length }, ["in"], [traffics.tcp, traffics.stream]);
   });
-  return [...ofServices, all({ card: own, links: 1 }, ["in", "out"])];
+  // A node sends its own traffic to the client by its default route, which uses the first card.
+  const [first] = cardsOf(shape, own.machine);
+  return [
+    ...ofServices,
+    [...all({ card: own, links: 1 }, ["in"]), ...all({ card: first, links: 1 }, ["out"])],
+  ];
 }
 
 /** Such as "udp 1.6× to local, and no-vlan node2 eth1". */

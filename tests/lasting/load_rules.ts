@@ -92,7 +92,9 @@ function isExcusedByLoad(
   const loaded = loadedNodes(network, round, observed, at + slackMs);
   const isRouted = load.service?.protocol === "bgp";
   const fullSubnets = new Set(
-    loaded.values().map((node) => (isRouted ? cardsOf(shape, node)[0].subnet : shape.poolSubnet)),
+    loaded
+      .values()
+      .map((node) => (isRouted ? cardsOf(shape, node)[0] : load.card)?.subnet ?? shape.poolSubnet),
   );
   const fillsFirstCard = loaded.values().some((node) => fullSubnets.has(cardsOf(shape, node)[0].subnet));
   if (service.name === load.service?.name) return true;
