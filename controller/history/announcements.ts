@@ -11,13 +11,25 @@ import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
 /** Moves with one cause on several nodes become one entry if they are no further apart than this. */
 const togetherMs = 5_000;
 
+interface LastEntry extends Pick<HistoryEntry, "at" | "from" | "to"> {
+  /** Since when a node other than `to` announces the address. */
+  differsSince?: WallMs;
+}
+
+interface Arrival {
+  readonly address: string;
+  readonly at: WallMs;
+  readonly from: string | undefined;
+  readonly to: string;
+  /** Since when the history says that no node announces the address. */
+  readonly lostAt: WallMs | undefined;
+}
+
 export class AnnouncementRecorder {
   /** How much of each entry in a speaker's own history was recorded, by node, and then by speaker process and entry. */
   readonly #known = new Map<string, Map<string, Pick<HistoryEntry, "at" | "count">>>();
-  /** The layer 2 addresses whose last entry says that no node announces them. */
-  readonly #lost = new Map<string, { at: WallMs; from: string | undefined }>();
-  /** When each address has last arrived at a node, so that an older entry does not count it as lost. */
-  readonly #arrivedAt = new Map<string, WallMs>();
+  /** What the last entry about each layer 2 address says. */
+  readonly #told = new Map<string, LastEntry>();
 
   constructor(
     private readonly state: ClusterState,
@@ -29,41 +41,58 @@ export class AnnouncementRecorder {
   /** Records what the speakers' reports have gained since the last call. */
   compare(now: WallMs): void {
     for (const report of this.state.speakers.announcers.states()) this.#read(report);
-    for (const [address, { at }] of this.#lost)
-      if ((this.#arrivedAt.get(address) ?? -Infinity) >= at) this.#lost.delete(address);
-    this.#arrivedAt.clear();
     this.#forgetDeletedSpeakers();
-    this.#recordReturns(now);
+    const arrivals = this.#unreportedArrivals(now);
+    for (const same of Map.groupBy(arrivals, ({ from, to }) => `${from} ${to}`).values())
+      this.#recordArrival(same);
   }
 
-  /** A node that was only cut off has never stopped announcing its addresses, so its speaker reports no return. */
-  #recordReturns(now: WallMs): void {
-    const back = [...this.#lost].flatMap(([address, lost]) => {
-      if (this.state.groups.holdersOf(address).size === 0) this.#lost.delete(address);
-      const [node] = answeringFor(this.state, address);
-      const { lastSeen = 0 } = this.state.speakers.all().find((each) => each.node === node) ?? {};
-      const isBack =
-        node !== undefined && lastSeen > lost.at + togetherMs && clusterOf(this.state).living.has(node);
-      return isBack ? { address, node, ...lost } : [];
-    });
-    for (const [node, same] of Map.groupBy(back, (each) => each.node)) {
-      const addresses = same.map(({ address }) => address);
-      const [lostAt, from] = [Math.min(...same.map(({ at }) => at)), same[0]?.from];
-      const entry = {
-        ...({ id: 0, kind: "returned", protocol: "layer2", why: reason("move.back", { to: node }) } as const),
-        ...{ at: now, startedAt: now, tookMs: Math.round(now - lostAt), from, to: node },
-        ...{ addresses, count: addresses.length },
-      };
-      this.add(this.#announcement(`${now} returned ${node}`, node, entry));
-      for (const address of addresses) this.#lost.delete(address);
+  /**
+   * Some arrivals are in no speaker's report. A node that was only cut off has never stopped announcing its addresses. A node that wins an
+   * address from a living node leaves the entry to that node, which has none if it had not begun to announce.
+   */
+  #unreportedArrivals(now: WallMs): Arrival[] {
+    const { groups, speakers } = this.state;
+    const arrivals: Arrival[] = [];
+    for (const [address, last] of this.#told) {
+      if (groups.holdersOf(address).size === 0) this.#told.delete(address);
+      const nodes = answeringFor(this.state, address);
+      const [to] = nodes;
+      if (to === undefined || nodes.includes(last.to ?? "") || !clusterOf(this.state).living.has(to)) {
+        last.differsSince = undefined;
+        continue;
+      }
+      last.differsSince ??= now;
+      const lostAt = last.to === undefined ? last.at : undefined;
+      // The entry may still be on its way from another speaker.
+      const { lastSeen = 0 } = speakers.all().find(({ node }) => node === to) ?? {};
+      if (lastSeen <= (lostAt ?? last.differsSince) + togetherMs) continue;
+      arrivals.push({ address, at: last.differsSince, from: last.to ?? last.from, to, lostAt });
     }
+    return arrivals;
   }
 
-  #follow({ protocol, kind, addresses, from }: HistoryEntry, at: WallMs): void {
+  #recordArrival(same: readonly Arrival[]): void {
+    const { at, from, to, lostAt } = same[0] as Arrival;
+    const addresses = same.map(({ address }) => address);
+    const isFromDead = from !== undefined && !clusterOf(this.state).living.has(from);
+    const moveWhy = isFromDead ? reason("move.node-lost", { from }) : reason("move.preferred", { to });
+    const entry: HistoryEntry = {
+      ...{ id: 0, protocol: "layer2", at, startedAt: at, from, to, addresses, count: addresses.length },
+      ...(lostAt === undefined
+        ? { kind: "moved", why: moveWhy }
+        : { kind: "returned", why: reason("move.back", { to }), tookMs: Math.round(at - lostAt) }),
+    };
+    this.add(this.#announcement(`${at} ${entry.kind} ${from} ${to}`, to, entry));
+    for (const address of addresses) this.#told.set(address, { at, from, to });
+  }
+
+  /** Takes the addresses that are new in the entry. `isComplete` is false if the report had no room for all of them. */
+  #follow({ protocol, kind, addresses, at, from, to }: HistoryEntry, isComplete: boolean): void {
     if (protocol !== "layer2" || kind === "conflict") return;
+    if (!isComplete) this.#told.clear();
     for (const address of addresses)
-      if (kind === "lost") this.#lost.set(address, { at, from });
-      else this.#arrivedAt.set(address, Math.max(at, this.#arrivedAt.get(address) ?? at));
+      if (at >= (this.#told.get(address)?.at ?? at)) this.#told.set(address, { at, from, to });
   }
 
   #read(report: SpeakerState): void {
@@ -84,7 +113,8 @@ export class AnnouncementRecorder {
       const firstNew = entry.addresses.length - (count - (known?.count ?? 0));
       const addresses = entry.addresses.filter((_, index) => index < subjectsShownMax || index >= firstNew);
       const times = { at: at + clockOffsetMs, startedAt: entry.startedAt + clockOffsetMs };
-      this.#follow(entry, times.at);
+      const added = entry.addresses.slice(Math.max(0, firstNew));
+      this.#follow({ ...entry, ...times, addresses: added }, firstNew >= 0);
       this.add(this.#withOthers(key, this.#announcement(key, node, { ...entry, ...times, addresses })));
     }
     // A report has only the recent entries, and older ones never return to it.

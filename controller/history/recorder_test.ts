@@ -84,6 +84,18 @@ describe("HistoryRecorder", () => {
     expect(rows()).toMatchObject([{ kind: "returned", to: ["node3"] }, { kind: "lost" }]);
   });
 
+  test("a move that no speaker reports is recorded once, from the reports of who announces the address", async () => {
+    haveWeb();
+    const history = [moved(1, "node1", 1)];
+    const on = (node) => speakerState({ node, announcements: [announcement("192.0.2.1")] });
+    await report([{ ...on("node1"), history }]);
+    for (let count = 0; count < 4; count++) {
+      await report([speakerState({ node: "node1", history }), on("node2")]);
+      await clock.advance(4_000);
+    }
+    expect(rows()).toMatchObject([{ kind: "moved", from: "node1", to: ["node2"] }, { to: ["node1"] }]);
+  });
+
   test("what a cut-off node took and gave back is not recorded; the failover of its own address is", async () => {
     const lost = (...nodes: string[]) =>
       nodes.map((node) => ({
