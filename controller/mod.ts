@@ -6,7 +6,7 @@ export { type RunningController, runController } from "./controller.ts";
 export { historyFormat, readHistory } from "./history/mod.ts";
 export { incidentsFormat, readIncidents } from "./incidents/mod.ts";
 export type { ControllerOptions } from "./options.ts";
-export { type AddressRates, readAddressRates } from "./reading/address_rates.ts";
 export { connectToInstallation, type InstallationOptions } from "./reading/installation.ts";
+export { readLeaderPlaces } from "./reading/leader_places.ts";
 export { type ClusterReading, readCluster, readWorkloads, writtenAddresses } from "./reading/mod.ts";
 export { takeover } from "./shadow/mod.ts";

@@ -2,6 +2,7 @@
 import { Deadline } from "#clock/mod.ts";
 import { createInformer, type Logger, onAnyChange, ownPodView, podRefusalView, resources } from "#k8s/mod.ts";
 import type { Context, Spawning } from "./context.ts";
+import { notSpeakerSelector } from "./reading/installation.ts";
 
 const quiet: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 const loadMaxMs = 1_500;
@@ -46,7 +47,7 @@ export async function watchOwnPods(
   const pods = createInformer(client, {
     ...common,
     resource: resources.pods,
-    labelSelector: "component!=speaker,app.kubernetes.io/component!=speaker",
+    labelSelector: notSpeakerSelector,
     project(object) {
       const pod = ownPodView(object);
       return pod.container?.part === "controller" ? pod : undefined;

@@ -1,6 +1,6 @@
 /** Opens the controller's listening ports. */
 
-import { addressRates } from "#core/report/mod.ts";
+import { servicePlaces } from "#core/report/mod.ts";
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { PathAccess } from "#k8s/mod.ts";
 import { createControllerServer, registryMetrics, serveConsole } from "#server/controller/mod.ts";
@@ -36,7 +36,7 @@ export async function openServers(context: ControllerContext): Promise<Servers> 
     waitingFor,
     metrics: options.isPlainMetricsOff
       ? undefined
-      : { ...registryMetrics(metrics.registry), addressRates: () => addressRates(loop.state) },
+      : { ...registryMetrics(metrics.registry), servicePlaces: () => servicePlaces(loop.state) },
     fault: log.error,
     async openConsole() {
       const [{ createConsole }, { consoleOptions }] = await Promise.all([

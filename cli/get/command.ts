@@ -47,6 +47,8 @@ export function getCommand(version: string): Command {
       .option("-w, --watch", "After the list, print each row that changes", false)
       .option("-A, --all-namespaces", "Has no effect, because the list always covers all namespaces")
       .action(async (text: string, flags: GetFlags) => {
+        const { printLeaderPlaces } = await import("./service_places.ts");
+        if (name === "services") await printLeaderPlaces(text, flags, version);
         const { printList } = await import("./print_list.ts");
         await printList(name as ListName, text, flags, version);
       });

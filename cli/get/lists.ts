@@ -1,61 +1,35 @@
 /** The lists of `metallb get`. Their rows are those of the console and of `/api/v1`, and this file only chooses the columns. */
-import type { AddressRates } from "#controller/mod.ts";
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
-import { formatRate } from "#core/reason/mod.ts";
 import {
+  allServiceRows,
   type PoolCounts,
   type PoolSummary,
   poolRows,
   type ServiceRow,
   type SpeakerRow,
-  servicePage,
   sessionRows,
   speakerRows,
 } from "#core/report/mod.ts";
 import type { Words } from "#server/mod.ts";
 import type { ListName } from "./command.ts";
+import type { Cell, Layout } from "./list.ts";
+import { placeLayout, type TrafficSource } from "./service_places.ts";
 
-export interface Source {
+export interface Source extends TrafficSource {
   readonly state: ClusterState;
   readonly words: Words;
-  /** The traffic of each address. The field is absent if no speaker counts traffic. */
-  readonly rates?: AddressRates;
+  /** The bits per second of each Service, as the leader knows them. */
+  readonly rates?: ReadonlyMap<string, number | undefined>;
 }
 
-type Cell = string | number | readonly string[] | undefined;
-type Columns<Row> = Readonly<Record<string, (row: Row, source: Source) => Cell>>;
-
-export interface List<Row> {
-  rowsOf(source: Source, filter: string): Row[];
-  /** What `-o name` prints. For a Service it is what `explain` accepts, and otherwise what kubectl accepts. */
-  nameOf(row: Row): string;
-  readonly columns: Columns<Row>;
-  /** The columns that `-o wide` adds. */
-  readonly wide: Columns<Row>;
+export interface List<Row> extends Layout<Row, Source> {
+  rowsOf(source: Source): Row[];
 }
 
-type ServiceWithTraffic = ServiceRow & { readonly bitsPerSecond?: number };
-
-const services: List<ServiceWithTraffic> = {
-  rowsOf({ state, rates }, search) {
-    const query = { search, sort: "name", descending: false, state: "all", page: 1 } as const;
-    return servicePage(state, { ...query, pageSize: Number.MAX_SAFE_INTEGER }).rows.map((row) => {
-      if (typeof rates !== "object") return row;
-      return { ...row, bitsPerSecond: row.addresses.reduce((sum, each) => sum + (rates.get(each) ?? 0), 0) };
-    });
-  },
-  nameOf: ({ namespace, name }) => `${namespace}/${name}`,
-  columns: {
-    NAMESPACE: ({ namespace }) => namespace,
-    NAME: ({ name }) => name,
-    ADDRESS: ({ addresses }) => addresses,
-    POOL: ({ pool }) => pool,
-    MODE: ({ announcers }) => [...new Set(announcers.map(({ protocol }) => protocol))],
-    NODES: ({ announcers }) => [...new Set(announcers.map(({ node }) => node))],
-    STATE: stateOf,
-    TRAFFIC: ({ bitsPerSecond }, { rates = "not-counted" }) =>
-      bitsPerSecond === undefined ? `<${rates}>` : formatRate(bitsPerSecond).replace(" ", ""),
-  },
+const services: List<ServiceRow & { readonly bitsPerSecond?: number }> = {
+  ...placeLayout,
+  rowsOf: ({ state, rates }) =>
+    allServiceRows(state).map((row) => ({ ...row, bitsPerSecond: rates?.get(placeLayout.nameOf(row)) })),
   wide: {
     PORTS: ({ ports }) => ports,
     POLICY: ({ externalTrafficPolicy }) => externalTrafficPolicy,
@@ -67,14 +41,9 @@ const services: List<ServiceWithTraffic> = {
   },
 };
 
-function stateOf({ health, phase, isLosing }: ServiceRow): string {
-  if (phase) return { starting: "Starting", paused: "Paused" }[phase];
-  if (isLosing) return "LosingRequests";
-  return health ? { answers: "Answering", announced: "NotChecked", down: "Down" }[health] : "Pending";
-}
-
 const pools: List<PoolSummary> = {
-  rowsOf: ({ state }, filter) => poolRows(state).filter(({ name }) => name.includes(filter)),
+  rowsOf: ({ state }) => poolRows(state),
+  searched: ({ name }) => [name],
   nameOf: ({ name }) => `ipaddresspool.metallb.io/${name}`,
   columns: {
     NAME: ({ name }) => name,
@@ -111,7 +80,8 @@ const conditions = {
 } as const;
 
 const nodes: List<SpeakerRow> = {
-  rowsOf: ({ state }, filter) => speakerRows(state).filter(({ node }) => node.includes(filter)),
+  rowsOf: ({ state }) => speakerRows(state),
+  searched: ({ node }) => [node],
   nameOf: ({ node }) => `node/${node}`,
   columns: {
     NAME: ({ node }) => node,
@@ -138,10 +108,8 @@ function routesSent({ speakers }: ClusterState, { node, peer }: BgpSessionRow): 
 }
 
 const peers: List<BgpSessionRow> = {
-  rowsOf: ({ state }, filter) =>
-    sessionRows(state)
-      .filter(({ peer, node, address }) => [peer, node, address].some((each) => each.includes(filter)))
-      .map((row) => ({ ...row, prefixesSent: routesSent(state, row) })),
+  rowsOf: ({ state }) => sessionRows(state).map((row) => ({ ...row, prefixesSent: routesSent(state, row) })),
+  searched: ({ peer, node, address }) => [peer, node, address],
   nameOf: ({ peer }) => `bgppeer.metallb.io/${peer}`,
   columns: {
     NAME: ({ peer }) => peer,
@@ -160,8 +128,3 @@ const peers: List<BgpSessionRow> = {
 };
 
 export const lists: Readonly<Record<ListName, List<never>>> = { services, pools, nodes, peers } as never;
-
-/** An empty cell is written as kubectl writes it, so that every row has the same number of fields. */
-export function cellText(cell: Cell): string {
-  return String((typeof cell === "object" ? cell.join(",") : cell) ?? "") || "<none>";
-}

@@ -1,12 +1,14 @@
-import { type ClusterReading, readAddressRates } from "#controller/mod.ts";
-import { asksForData, dataText } from "../cluster_flags.ts";
+import { type ClusterReading, readLeaderPlaces } from "#controller/mod.ts";
+import { isTrafficCounted } from "#core/report/mod.ts";
 import { unknownLines } from "../inspect/status_text.ts";
 import { type Wording, wordingFor } from "../inspect/texts.ts";
 import { openReading } from "../inspect.ts";
 import { printable } from "../layout.ts";
-import { RowPrinter, watchEveryMs } from "../row_printer.ts";
+import { watchEveryMs } from "../row_printer.ts";
 import type { GetFlags, ListName } from "./command.ts";
-import { cellText, type List, lists, type Source } from "./lists.ts";
+import { filtered, printerOf } from "./list.ts";
+import { lists, type Source } from "./lists.ts";
+import { placeLayout } from "./service_places.ts";
 
 /** Prints a list, and ends the process unless the flags ask to watch it. Notes go to stderr, so that the output stays a table. */
 export async function printList(
@@ -21,7 +23,7 @@ export async function printList(
   const print = printerOf(list, flags);
   for (let isFirst = true; ; isFirst = false) {
     const source = await sourceOf(reading, name === "services" && flags.output !== "name", words);
-    const rows = list.rowsOf(source, filter);
+    const rows = filtered(list, list.rowsOf(source), filter);
     await print(rows, source);
     if (isFirst)
       for (const note of notesOn(reading, source, rows.length, words)) console.error(printable(note));
@@ -36,37 +38,15 @@ async function sourceOf(
   needsTraffic: boolean,
   words: Wording,
 ): Promise<Source> {
-  const isCounted = state.speakers.announcers
-    .states()
-    .some(({ netAdmin, safeMode }) => netAdmin && !safeMode);
-  return { state, words, rates: needsTraffic && isCounted ? await readAddressRates(connection) : undefined };
-}
-
-function printerOf<Row>(
-  list: List<Row>,
-  flags: GetFlags,
-): (rows: Row[], source: Source) => Promise<void> | void {
-  if (asksForData(flags)) {
-    let shown: string | undefined;
-    return async (items) => {
-      const text = await dataText({ items }, flags);
-      if (text !== shown) console.log(shown !== undefined && flags.output === "yaml" ? `---\n${text}` : text);
-      shown = text;
-    };
-  }
-  if (flags.output === "name") {
-    const printer = new RowPrinter(undefined);
-    return (rows) => printer.print(Array.from(new Set(rows.map(list.nameOf)), (name) => [name]));
-  }
-  const columns = { ...list.columns, ...(flags.output === "wide" && list.wide) };
-  const printer = new RowPrinter(flags.headers ? Object.keys(columns) : undefined);
-  return (rows, source) =>
-    printer.print(rows.map((row) => Object.values(columns).map((cellOf) => cellText(cellOf(row, source)))));
+  if (!needsTraffic || !isTrafficCounted(state)) return { state, words };
+  const places = await readLeaderPlaces(connection);
+  if (typeof places === "string") return { state, words, noTraffic: places };
+  return { state, words, rates: new Map(places.map((row) => [placeLayout.nameOf(row), row.bitsPerSecond])) };
 }
 
 function notesOn(
   reading: ClusterReading,
-  { rates }: Source,
+  { noTraffic }: Source,
   count: number,
   { translate }: Wording,
 ): string[] {
@@ -75,6 +55,6 @@ function notesOn(
     ...(count === 0 ? [translate("nothingFound")] : []),
     ...unknownLines(reading, translate).map((line) => `${translate("unknown")}: ${line}`),
     ...reading.refused.map((line) => `${translate("refused")}: ${line}`),
-    ...(typeof rates === "string" && count > 0 ? [translate(`traffic.${rates}`, { namespace })] : []),
+    ...(noTraffic && count > 0 ? [translate(`traffic.${noTraffic}`, { namespace })] : []),
   ];
 }

@@ -98,7 +98,7 @@ const english = {
   noSubject:
     "There is no Service, node or address {subject}, and the history has none. Write a Service as namespace/name",
   "traffic.forbidden":
-    "To see the traffic, you need the permission to get pods/proxy in the namespace {namespace}.",
+    "To see the traffic, you need the permissions to list pods and to get pods/proxy in the namespace {namespace}.",
   "traffic.unreachable":
     "The traffic is not shown, because the API server does not reach the controller's plain metrics port.",
   ifEntered: "If you enter safe mode now:",
@@ -206,7 +206,8 @@ const korean: Readonly<Record<TextKey, string>> = {
   nothingFound: "찾은 항목이 없습니다.",
   noSubject:
     "{subject}에 해당하는 서비스, 노드, 주소가 없고 이력에도 없습니다. 서비스는 네임스페이스/이름으로 적으세요",
-  "traffic.forbidden": "트래픽을 보려면 {namespace} 네임스페이스에서 pods/proxy를 get할 권한이 필요합니다.",
+  "traffic.forbidden":
+    "트래픽을 보려면 {namespace} 네임스페이스에서 pods를 list하고 pods/proxy를 get할 권한이 필요합니다.",
   "traffic.unreachable": "API 서버가 컨트롤러의 평문 메트릭 포트에 연결하지 못해 트래픽을 표시하지 않습니다.",
   ifEntered: "지금 안전 모드로 전환하면:",
   ifLeft: "지금 안전 모드를 끝내면:",

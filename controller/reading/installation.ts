@@ -4,6 +4,7 @@ import { type Connection, connectKubernetes, type KubeClient, resources, speaker
 const usualNamespace = "metallb-system";
 /** MetalLB's chart labels its speakers differently from its manifests. The Pods of our chart have both sets of labels. */
 const chartSelector = "app.kubernetes.io/component=speaker";
+export const notSpeakerSelector = "component!=speaker,app.kubernetes.io/component!=speaker";
 
 export interface InstallationOptions {
   readonly kubeconfig?: string;

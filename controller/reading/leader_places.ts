@@ -1,32 +1,39 @@
+/** Asks the leading controller where the Services are, through the API server's Pod proxy. */
 import * as v from "valibot";
-import { type Connection, hasCode, podOf, readLease, resources } from "#k8s/mod.ts";
-import { leaseName } from "../leader/leadership.ts";
+import { type ServicePlace, servicePlaceSchema } from "#core/report/shapes/mod.ts";
+import { type Connection, hasCode, type KubeObject, ownPodView, resources } from "#k8s/mod.ts";
+import { notSpeakerSelector } from "./installation.ts";
 
 /** An API server that cannot reach the Pods would otherwise keep a command waiting. */
 const answerWithinMs = 1_000;
 const defaultPort = 7472;
-const answerSchema = v.object({ bitsPerSecond: v.record(v.string(), v.number()) });
-const portsSchema = v.object({
-  containers: v.array(
-    v.object({
-      ports: v.optional(v.array(v.object({ name: v.optional(v.string()), containerPort: v.number() })), []),
-    }),
-  ),
+
+const answerSchema = v.object({ items: v.array(servicePlaceSchema) });
+const containerSchema = v.object({
+  args: v.optional(v.array(v.string()), []),
+  ports: v.optional(v.array(v.object({ name: v.optional(v.string()), containerPort: v.number() })), []),
 });
 
-/** The traffic of each address that has any, or why it is unknown. */
-export type AddressRates = ReadonlyMap<string, number> | "forbidden" | "unreachable";
+/** The leader's list, or why there is none. */
+export type LeaderPlaces = readonly ServicePlace[] | "forbidden" | "unreachable";
 
-/** Asks the leading controller through the API server, because the counters change too often to be stored there. */
-export async function readAddressRates({ client, namespace, podProxy }: Connection): Promise<AddressRates> {
+/** All controllers are asked at once, and only the leader answers. */
+export async function readLeaderPlaces({ client, namespace, podProxy }: Connection): Promise<LeaderPlaces> {
   try {
-    const name = podOf(readLease(await client.get(resources.leases, leaseName, namespace)).holder);
-    const { containers } = v.parse(portsSchema, (await client.get(resources.pods, name, namespace)).spec);
-    const port = containers.flatMap(({ ports }) => ports).find((each) => each.name === "monitoring");
-    const target = `${name}:${port?.containerPort ?? defaultPort}`;
-    const answer = await podProxy(namespace, target, "/metrics/traffic", answerWithinMs);
-    return new Map(Object.entries(v.parse(answerSchema, answer).bitsPerSecond));
+    const { items } = await client.list(resources.pods, { namespace, labelSelector: notSpeakerSelector });
+    const answers = items
+      .filter((pod) => ownPodView(pod).container?.part === "controller")
+      .map((pod) => podProxy(namespace, proxyTarget(pod), "/metrics/services", answerWithinMs));
+    return v.parse(answerSchema, await Promise.any(answers)).items;
   } catch (error) {
-    return hasCode(error, 403) ? "forbidden" : "unreachable";
+    const causes = error instanceof AggregateError ? error.errors : [error];
+    return causes.some((cause) => hasCode(cause, 403)) ? "forbidden" : "unreachable";
   }
+}
+
+function proxyTarget({ metadata, spec }: KubeObject): string {
+  const { containers } = v.parse(v.object({ containers: v.array(containerSchema) }), spec);
+  const port = containers.flatMap(({ ports }) => ports).find(({ name }) => name === "monitoring");
+  const hasTls = containers.flatMap(({ args }) => args).some((arg) => arg.startsWith("--console-cert-dir"));
+  return `${hasTls ? "https:" : ""}${metadata.name}:${port?.containerPort ?? defaultPort}`;
 }

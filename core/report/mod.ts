@@ -45,7 +45,7 @@ export { type LossyCard, lossyCards } from "./lossy_cards.ts";
 export { selectorText, servicesWithoutEndpoints } from "./missing_pods.ts";
 export { isOnOtherCard } from "./network_faults.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
-export { addressRates, clusterTraffic } from "./node_traffic.ts";
+export { clusterTraffic } from "./node_traffic.ts";
 export { clusterOf } from "./nodes.ts";
 export { storedObject } from "./objects.ts";
 export { offNodes } from "./off_nodes.ts";
@@ -67,6 +67,7 @@ export { acceptedRoutes } from "./routing.ts";
 export { safeModeSummary } from "./safe_mode.ts";
 export { safeModeOutcome } from "./safe_mode_outcome.ts";
 export { searchedText } from "./searched_text.ts";
+export { allServiceRows, isTrafficCounted, servicePlaces } from "./service_places.ts";
 export { type Harm, type ServiceVerdict, serviceVerdicts } from "./service_verdicts.ts";
 export { serviceDetail, servicePage, serviceRow } from "./services.ts";
 export {

@@ -57,10 +57,10 @@ function busyAddress({ groups }: ClusterState, rates: NodeRates["busiest"][numbe
 }
 
 /** The bits per second of each address that has traffic, in both directions and on all nodes together. */
-export function addressRates(state: ClusterState): Record<string, number> {
+export function addressRates(state: ClusterState): Map<string, number> {
   const sums = new Map<string, number>();
   for (const { node } of speakersOfRunningNodes(state))
     for (const [address, rate] of state.speakers.traffic.ratesOf(node) ?? [])
       sums.set(address, (sums.get(address) ?? 0) + Math.round(rate));
-  return Object.fromEntries(sums);
+  return sums;
 }

@@ -44,9 +44,11 @@ export function createControllerServer({
   app.use(strictHeaders);
   app.route("/", createHealth(waitingFor));
   app.get("/metrics", compress(), serveMetrics(metrics));
-  // The API server passes no token on to a Pod, so `metallb get services` cannot use /api/v1. The speakers' /metrics show the same traffic.
-  app.get("/metrics/traffic", (c) =>
-    metrics?.addressRates ? c.json({ bitsPerSecond: metrics.addressRates() }) : c.notFound(),
-  );
+  // The API server passes no token on to a Pod, so `metallb get services` cannot use /api/v1.
+  app.get("/metrics/services", compress(), (c) => {
+    if (!metrics) return c.notFound();
+    const items = metrics.servicePlaces?.();
+    return items ? c.json({ items }) : c.text("This controller does not lead, or is starting.\n", 503);
+  });
   return { everything: withConsole(app), consoleOnly: withConsole(new Hono()) };
 }

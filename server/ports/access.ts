@@ -1,4 +1,5 @@
 import type { Logouts } from "#core/logouts/mod.ts";
+import type { ServicePlace } from "#core/report/mod.ts";
 
 export interface Identity {
   username: string;
@@ -44,6 +45,6 @@ export interface PathAccessPort {
 export interface MetricsPort {
   contentType(accept: string): string;
   render(accept: string): Promise<string>;
-  /** The bits per second of each Service address, which only the controller knows. */
-  addressRates?(): Record<string, number>;
+  /** Where each Service is, if this process is the leading controller and knows it. */
+  servicePlaces?(): ServicePlace[] | undefined;
 }

@@ -47,6 +47,10 @@ onCluster("the terminal", { rights: "profile", objects }, () => {
     await ask(address, 10);
     await untilOn(home);
     await untilSaid("get services gate", new RegExp(`${routed} +routed +bgp +${nodes.join()}`));
+    // The wide list is evaluated by the command itself, and the usual one by the leader.
+    const cellsOf = async (flags: string) =>
+      (await untilSaid(`get services gate --no-headers ${flags}`, "Answering")).split(/\s+/).slice(0, 7);
+    expect(await cellsOf("-o wide")).toEqual(await cellsOf(""));
     expect(await system("get", "metallb")).toMatch(/ASSIGNED IPV4.*ipaddresspool.metallb.io\/lan/s);
 
     afterTest(() => endDrain(home));

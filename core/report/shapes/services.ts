@@ -105,6 +105,23 @@ export const serviceSchema = v.object({
 });
 export type ServiceRow = v.InferOutput<typeof serviceSchema>;
 
+/** The part of a Service's row that needs no login, because the metrics of the controller and the speakers show it too. */
+export const servicePlaceSchema = v.object({
+  ...v.pick(serviceSchema, [
+    "namespace",
+    "name",
+    "addresses",
+    "pool",
+    "announcers",
+    "health",
+    "phase",
+    "isLosing",
+  ]).entries,
+  /** The field is absent if no speaker counts traffic. */
+  bitsPerSecond: v.optional(v.number()),
+});
+export type ServicePlace = v.InferOutput<typeof servicePlaceSchema>;
+
 export const serviceColumns: readonly Column<ServiceRow>[] = [
   "namespace",
   "name",

@@ -15,8 +15,6 @@ spec:
   selector:
     {{- include "metallb.selectorLabels" . | nindent 4 }}
     app.kubernetes.io/component: controller
-  # Only the leader knows why a Service is waiting for an address.
-  sessionAffinity: ClientIP
   ports:
     - { name: {{ $scheme }}, port: {{ $port }}, targetPort: console, appProtocol: {{ $scheme }}, protocol: TCP }
 {{- if dig "ingress" "enabled" false $console }}

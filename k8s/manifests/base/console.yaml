@@ -8,7 +8,5 @@ metadata:
 spec:
   type: ClusterIP
   selector: { app: metallb, component: controller }
-  # Only the leader knows why a Service is waiting for an address.
-  sessionAffinity: ClientIP
   ports:
     - { name: http, port: 80, targetPort: console, appProtocol: http, protocol: TCP }

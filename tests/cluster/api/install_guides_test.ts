@@ -56,7 +56,6 @@ describe.skipIf(lacking !== undefined)(
       expect(await get("ingress/metallb-console", "{..ingressClassName} {..rules[0].host}")).toBe(
         "traefik console.test",
       );
-      expect(await get("service/metallb-console", "{.metadata.annotations}")).toContain("sticky.cookie");
 
       const step = (text: string) => documented("docs/upgrading.md", "Upgrade with Helm", text);
       const speaker = () => get("daemonset/metallb-speaker", "{.spec.template.spec}");

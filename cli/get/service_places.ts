@@ -1,0 +1,48 @@
+/** The usual columns of `metallb get services`. The leader has them ready, so the command need not read and evaluate the whole cluster. */
+import { connectToInstallation, readLeaderPlaces } from "#controller/mod.ts";
+import { formatRate } from "#core/reason/mod.ts";
+import type { ServicePlace } from "#core/report/shapes/mod.ts";
+import { asksForData } from "../cluster_flags.ts";
+import type { GetFlags } from "./command.ts";
+import { filtered, type Layout, printerOf } from "./list.ts";
+
+export interface TrafficSource {
+  /** Why the leader has not told the traffic that the speakers count. */
+  readonly noTraffic?: "forbidden" | "unreachable";
+}
+
+export const placeLayout: Layout<ServicePlace, TrafficSource> = {
+  nameOf: ({ namespace, name }) => `${namespace}/${name}`,
+  searched: (row) => [placeLayout.nameOf(row), ...row.addresses, row.pool, ...nodesOf(row)],
+  columns: {
+    NAMESPACE: ({ namespace }) => namespace,
+    NAME: ({ name }) => name,
+    ADDRESS: ({ addresses }) => addresses,
+    POOL: ({ pool }) => pool,
+    MODE: ({ announcers }) => [...new Set(announcers.map(({ protocol }) => protocol))],
+    NODES: nodesOf,
+    STATE: stateOf,
+    TRAFFIC: ({ bitsPerSecond }, { noTraffic = "not-counted" }) =>
+      bitsPerSecond === undefined ? `<${noTraffic}>` : formatRate(bitsPerSecond).replace(" ", ""),
+  },
+};
+
+function nodesOf({ announcers }: ServicePlace): string[] {
+  return [...new Set(announcers.map(({ node }) => node))];
+}
+
+function stateOf({ health, phase, isLosing }: ServicePlace): string {
+  if (phase) return { starting: "Starting", paused: "Paused" }[phase];
+  if (isLosing) return "LosingRequests";
+  return health ? { answers: "Answering", announced: "NotChecked", down: "Down" }[health] : "Pending";
+}
+
+/** Prints the leader's list and ends the process. It returns if the flags ask for more, or if the leader has no matching row. */
+export async function printLeaderPlaces(filter: string, flags: GetFlags, version: string): Promise<void> {
+  if (flags.watch || flags.output === "wide" || asksForData(flags)) return;
+  const places = await readLeaderPlaces(await connectToInstallation({ ...flags, version }));
+  const rows = typeof places === "string" ? [] : filtered(placeLayout, places, filter);
+  if (rows.length === 0) return;
+  await printerOf(placeLayout, flags)(rows, {});
+  process.exit();
+}
