@@ -143,10 +143,11 @@ document.addEventListener("keydown", (event) => {
 /** A click elsewhere or Escape closes a menu. */
 for (const type of ["click", "keydown"]) {
   document.addEventListener(type, (event) => {
-    const menu = document.querySelector("details.menu[open]");
-    if (!menu || (type === "click" ? menu.contains(event.target) : event.key !== "Escape")) return;
-    menu.open = false;
-    if (type === "keydown") menu.querySelector("summary").focus();
+    for (const menu of document.querySelectorAll("details:is(.menu, .popup)[open]")) {
+      if (type === "click" ? menu.contains(event.target) : event.key !== "Escape") continue;
+      menu.open = false;
+      if (type === "keydown") menu.querySelector("summary").focus();
+    }
   });
 }
 

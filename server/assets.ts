@@ -12,9 +12,11 @@ import iconSvg from "../public/icon.svg" with { type: "text" };
 import layoutCss from "../public/layout.css" with { type: "text" };
 import liveJs from "../public/live.js" with { type: "text" };
 import mapCss from "../public/map.css" with { type: "text" };
+import panelsCss from "../public/panels.css" with { type: "text" };
 import resetCss from "../public/reset.css" with { type: "text" };
 import setupCss from "../public/setup.css" with { type: "text" };
 import streamJs from "../public/stream.js" with { type: "text" };
+import timelineCss from "../public/timeline.css" with { type: "text" };
 import tokensCss from "../public/tokens.css" with { type: "text" };
 import htmxJs from "../public/vendor/htmx.min.js" with { type: "text" };
 import workerJs from "../public/worker.js" with { type: "text" };
@@ -34,7 +36,9 @@ const styles = [
   tokensCss,
   baseCss,
   layoutCss,
+  panelsCss,
   componentsCss,
+  timelineCss,
   chartsCss,
   mapCss,
   formsCss,

@@ -27,6 +27,15 @@ export function explanationOf(service: ServiceDetail, words: Words): ServiceExpl
 
 /** A summary: the address, its pool and its announcers, or what is missing and why, and anything unusual. */
 export function summaryOf(service: ServiceDetail, words: Words): string {
+  return asSentence([outcome(service, words), ...remarksOn(service, words)], words);
+}
+
+function asSentence(clauses: readonly string[], words: Words): string {
+  const text = joined(clauses, words);
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}
+
+function remarksOn(service: ServiceDetail, words: Words): string[] {
   const unusual = [
     service.trace.find(({ why }) => why.code === "service.request-unmet"),
     service.trace.find(
@@ -38,36 +47,36 @@ export function summaryOf(service: ServiceDetail, words: Words): string {
   const ofDeadPods = service.trace
     .filter(({ why }) => why.code === "pods.on-dead-node" || why.code === "pods.avoided")
     .map(({ why }) => words.reason(why));
-  const summary = joined(
-    [
-      outcome(service, words),
-      ...(service.phase ? [words.t(`summary.${service.phase}`)] : []),
-      ...partialText(service, words),
-      ...problemText(service, words),
-      ...checkText(service, words),
-      ...ofDeadPods,
-      ...unusual,
-    ],
-    words,
-  );
-  return /[.!?]$/.test(summary) ? summary : `${summary}.`;
+  return [
+    ...(service.phase ? [words.t(`summary.${service.phase}`)] : []),
+    ...partialText(service, words),
+    ...problemText(service, words),
+    ...checkText(service, words),
+    ...ofDeadPods,
+    ...unusual,
+  ];
 }
 
-/** The summary with only the first sentence of each reason, and the other sentences as details. */
+/** The summary with only the first sentence of each reason, also as separate clauses, and the other sentences as details. */
 export function briefSummaryOf(
   service: ServiceDetail,
   { language }: Words,
-): { summary: string; details: string[] } {
+): { summary: string; clauses: string[]; details: string[] } {
   const words = wordsOf(language);
   const reasons: Reason[] = [];
-  const summary = summaryOf(service, {
+  const brief: Words = {
     ...words,
     reason(why) {
       reasons.push(why);
       return words.headline(why);
     },
-  });
-  return { summary, details: [...new Set(reasons.flatMap(words.details))] };
+  };
+  const clauses = [outcome(service, brief), ...remarksOn(service, brief)];
+  return {
+    summary: asSentence(clauses, words),
+    clauses,
+    details: [...new Set(reasons.flatMap(words.details))],
+  };
 }
 
 function checkText(

@@ -239,10 +239,17 @@ export function upShare({ upMs, partlyMs, downMs }: Availability): string {
 export function periodText({ periods }: Availability, words: Words): string {
   const { t } = words;
   const ms = 1_000 * Math.round(((periods.at(-1)?.to ?? 0) - (periods[0]?.from ?? 0)) / 1_000);
-  const count = ms / 86_400_000;
-  if (!Number.isInteger(count) || count === 0)
-    return t("history.last", { duration: roundedLength(ms, words) });
-  return count === 1 ? t("past.day") : t("past.days", { count });
+  const hours = ms / 3_600_000;
+  const isWhole = Number.isInteger(hours) && hours > 0;
+  return isWhole ? lastHoursText(hours, words) : t("history.last", { duration: roundedLength(ms, words) });
+}
+
+/** Such as "Last 24 hours" or "Last 7 days". */
+export function lastHoursText(hours: number, { t }: Words): string {
+  if (hours === 1) return t("past.hour");
+  return hours > 24 && hours % 24 === 0
+    ? t("past.days", { count: hours / 24 })
+    : t("past.hours", { count: hours });
 }
 
 /** Such as "down for 85 s, not observed for 2 h". */

@@ -5,7 +5,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
 import { isReachable } from "./problems/reach.ts";
-import { healthOf, shownPhase } from "./service_verdicts.ts";
+import { healthOf, isLosing, shownPhase } from "./service_verdicts.ts";
 
 /** The nodes that announce a Service. */
 export interface Announcers {
@@ -43,22 +43,26 @@ function sharedAnnouncers(announcers: Announcers): Announcers {
 }
 
 export const mapServices: OfState<Rows<MapService>> = byService((state, { key, status, endpoints }) => {
-  const health = healthOf(state, key);
   const move = recentMoves(state).get(key);
   const addresses = state.groups.addressesOf(key);
   const layer2 = addresses.flatMap((address) => answeringFor(state, address));
   return {
     name: key,
     group: (addresses.length > 0 && state.allocations.announced(key)?.pool) || "",
-    state:
-      shownPhase(state, key) ??
-      (!health ? "waiting" : status === "partial" && health !== "down" ? "partial" : states[health]),
+    state: shownPhase(state, key) ?? stateOf(state, key, status === "partial"),
     movedFrom: move && layer2.includes(move.to) ? move.from : undefined,
     address: addresses[0],
     announcers: sharedAnnouncers({ layer2, bgp: routingNodes(state, key) }),
     pods: [...podsByNode(endpoints)],
   };
 });
+
+function stateOf(state: ClusterState, service: string, isPartial: boolean): Thing["state"] {
+  const health = healthOf(state, service);
+  if (!health) return "waiting";
+  if (isLosing(state, service)) return "losing";
+  return isPartial && health !== "down" ? "partial" : states[health];
+}
 
 /** The last one of each Service. */
 const recentMoves = computedTable((state) => {

@@ -24,6 +24,7 @@ import { offNodes } from "./off_nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
 const busiestShown = 20;
+const announcedShown = 20;
 
 export function speakerRows(state: ClusterState): SpeakerRow[] {
   return state.speakers
@@ -50,6 +51,7 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
     speaker && {
       ...speakerRow(state, speaker),
       report: reportOf(speaker) ? "current" : speaker.state ? "last" : "none",
+      announced: announcedBy(reportOf(speaker)),
       isInSafeMode: safeMode && true,
       ...{ interfaces, fellows: members, conflicts, ring, facts, delivery },
       cordonLimit: whyCordonKeepsTraffic(state, node),
@@ -57,6 +59,29 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
       traffic: traffic?.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, busiestShown),
     }
   );
+}
+
+function announcedBy(report: SpeakerState | undefined): SpeakerDetail["announced"] {
+  if (!report) return undefined;
+  const addresses = ownAnnouncements(report)
+    .slice(0, announcedShown)
+    .map(({ address, services, since }) => ({
+      address,
+      protocol: "layer2" as const,
+      services: [...services],
+      since,
+    }));
+  const routes = report.routes.slice(0, announcedShown).map(({ prefix, services, since }) => ({
+    address: prefix,
+    protocol: "bgp" as const,
+    services: [...services],
+    since,
+  }));
+  return [...addresses, ...routes].sort((a, b) => compareNames(a.address, b.address));
+}
+
+function ownAnnouncements({ announcements }: SpeakerState): SpeakerState["announcements"] {
+  return announcements.filter(({ yieldingTo, standsInFor }) => (yieldingTo ?? standsInFor) === undefined);
 }
 
 function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow {
@@ -76,10 +101,7 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
     error: silent?.problem ?? (pod.podIP === undefined ? "its Pod has no address yet" : undefined),
     version: last?.build,
     startedAt: last?.startedAt,
-    announcedLayer2:
-      current?.announcements.filter(
-        ({ yieldingTo, standsInFor }) => (yieldingTo ?? standsInFor) === undefined,
-      ).length ?? 0,
+    announcedLayer2: current ? ownAnnouncements(current).length : 0,
     announcedBgp: current?.routes.length ?? 0,
     sessionsUp: current?.sessions.filter((session) => session.state === "Established").length ?? 0,
     sessionsTotal: current?.sessions.length ?? 0,

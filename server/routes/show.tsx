@@ -3,13 +3,13 @@
 import type { Context } from "hono";
 import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
-import type { Topic } from "#core/report/mod.ts";
+import type { SubjectKind } from "#core/problem/mod.ts";
+import type { Problem, Topic } from "#core/report/mod.ts";
 import { withTenantLinks } from "../access/tenant_paths.ts";
-import type { Refusal } from "../ports.ts";
-import type { ConsoleSection } from "../views/header.tsx";
-import { sectionPath } from "../views/header.tsx";
+import type { ConsolePort, Refusal } from "../ports.ts";
 import { region } from "../views/hx.ts";
 import { DataLinks, type Frame, Layout, MessagePage, outcomes, type WriteOutcome } from "../views/layout.tsx";
+import { type ConsoleSection, sectionPath } from "../views/navigation.tsx";
 import { Empty, type EmptyProps, Heading } from "../views/parts/blocks.tsx";
 import { t } from "../views/reader.ts";
 import type { PageContext } from "./context.ts";
@@ -76,8 +76,8 @@ export async function show(c: PageContext, page: Element, view: View): Promise<R
 interface RegionView extends View {
   /** Links to the pages above this one. */
   crumbs?: Child;
-  /** Default: the title. */
-  heading?: string;
+  /** The default is the title. With `null`, the content has the heading, because it shows a state that changes. */
+  heading?: string | null;
   /** Beside the heading. */
   buttons?: Child;
 }
@@ -92,7 +92,9 @@ export function showRegion(c: PageContext, content: Element, view: RegionView): 
           {crumbs}
         </nav>
       )}
-      <Heading title={heading}>{buttons}</Heading>
+      {heading !== null && (
+        <Heading title={heading}>{buttons && <div class="actions">{buttons}</div>}</Heading>
+      )}
       {content}
     </>
   );
@@ -125,6 +127,15 @@ export function showList(
 export function detailOf(section: ConsoleSection, title: string, url: string): RegionView {
   const crumbs = <a href={sectionPath(section)}>{t(`nav.${section}`)}</a>;
   return { title, section, apiPath: `/api/v1${url}`, crumbs };
+}
+
+/** The overview's alarms whose subject is this object. */
+export function problemsAbout(port: ConsolePort, kind: SubjectKind, name: string): Problem[] {
+  return port
+    .overview()
+    .problems.filter(
+      ({ about, severity }) => about?.kind === kind && about.name === name && severity !== "info",
+    );
 }
 
 /** For a thing that does not exist. Its region fills itself once there is one. */

@@ -12,8 +12,8 @@ import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.ts
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
 import { PreviewPage, type PreviewProps } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
-import type { ConsoleSection } from "../views/header.tsx";
 import type { WriteOutcome } from "../views/layout.tsx";
+import type { ConsoleSection } from "../views/navigation.tsx";
 import { editPath, objectPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import {

@@ -2,7 +2,7 @@
 
 import type { AcceptedRoutes } from "#core/report/mod.ts";
 import { Section } from "./parts/blocks.tsx";
-import { Mark } from "./parts/inline.tsx";
+import { Mark, Sentence } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
@@ -13,10 +13,12 @@ export function AcceptedRouteList({ accepted }: { accepted: AcceptedRoutes | und
   if (!accepted) return null;
   const { filter, limit, installed, problems, rows } = accepted;
   return (
-    <Section name="accepted" title={t("accepted.title")}>
-      <p class="lead">{t("accepted.summary", { filter, count: installed, limit })}</p>
+    <Section name="accepted" title={t("accepted.title")} isFolded isOpen={problems.length > 0}>
+      <p>{t("accepted.summary", { filter, count: installed, limit })}</p>
       {problems.map((why) => (
-        <p class="lead error">{words.reason(why)}</p>
+        <p class="error">
+          <Sentence text={words.reason(why)} />
+        </p>
       ))}
       <ListTable<AcceptedRoutes["rows"][number]>
         caption={t("accepted.title")}
@@ -35,7 +37,7 @@ export function AcceptedRouteList({ accepted }: { accepted: AcceptedRoutes | und
           column.addressHeader(t("peer.prefix"), 17, ({ prefix }) => prefix),
           column.custom(t("accepted.detail"), "rest", ({ why, nextHop }) => (
             <td class={why ? "why" : "address"} data-label={t("accepted.detail")}>
-              {why ? words.reason(why) : nextHop}
+              {why ? <Sentence text={words.reason(why)} /> : nextHop}
             </td>
           )),
           column.custom(t("column.node"), 21, ({ nodes }) => (

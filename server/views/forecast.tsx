@@ -3,7 +3,7 @@
 import type { Forecast } from "#core/report/mod.ts";
 import { forecastText } from "../forecast_text.ts";
 import { Section } from "./parts/blocks.tsx";
-import { SpeakerLink } from "./parts/inline.tsx";
+import { Sentence, SpeakerLink } from "./parts/inline.tsx";
 import { t, words } from "./reader.ts";
 
 interface ForecastProps {
@@ -16,7 +16,7 @@ export function ForecastSection(props: ForecastProps) {
   const { forecast, node } = props;
   if (!forecast?.nodes.some((row) => (node ?? row.node) === row.node)) return null;
   return (
-    <Section name="forecast" title={t(node ? "forecast.titleOfNode" : "forecast.title")} id="forecast">
+    <Section name="forecast" title={t(node ? "forecast.titleOfNode" : "forecast.title")} isFolded>
       <ForecastCard {...props} />
     </Section>
   );
@@ -25,7 +25,7 @@ export function ForecastSection(props: ForecastProps) {
 /** It has no red and no yellow, because nothing is wrong yet. */
 export function ForecastCard({ forecast, node: only }: ForecastProps) {
   if (!forecast) return null;
-  if (forecast.isSingleNode) return <p class="muted">{t("forecast.single")}</p>;
+  if (forecast.isSingleNode) return <p>{t("forecast.single")}</p>;
   const chosen = forecast.nodes.filter(({ node }) => (only ?? node) === node);
   const { rows, hidden, remedies } = forecastText({ ...forecast, nodes: chosen }, words);
   return (
@@ -42,9 +42,9 @@ export function ForecastCard({ forecast, node: only }: ForecastProps) {
               ))}
               {others && ` ${others}`}
             </dt>
-            {lines.map(({ text, cost }) => (
-              <dd class={!cost || cost.isAccepted || cost.cause === "failover" ? "muted" : undefined}>
-                {text}
+            {lines.map(({ text }) => (
+              <dd>
+                <Sentence text={text} />
               </dd>
             ))}
           </div>
@@ -55,7 +55,9 @@ export function ForecastCard({ forecast, node: only }: ForecastProps) {
         <details id="forecast-remedies">
           <summary>{t("forecast.remedies")}</summary>
           {remedies.map(({ text }) => (
-            <p>{text}</p>
+            <p>
+              <Sentence text={text} />
+            </p>
           ))}
         </details>
       )}

@@ -4,13 +4,13 @@ import { foreignText } from "../i18n/foreign_text.ts";
 import { languages } from "../i18n/mod.ts";
 import { Finder } from "./finder.tsx";
 import type { LayoutProps } from "./layout.tsx";
+import { Navigation } from "./navigation.tsx";
 import { t, words } from "./reader.ts";
 import { Strip } from "./strip.tsx";
 
 export function Header(props: LayoutProps) {
-  const { theme, session, overview, section, features, apiPath } = props;
+  const { theme, session, overview, section } = props;
   const { username: user, namespaces } = session?.identity ?? {};
-  const shown = namespaces ? (["services", "incidents", "history"] as const) : sections;
   return (
     <header>
       <a class="brand" href="/">
@@ -19,18 +19,7 @@ export function Header(props: LayoutProps) {
       </a>
       {user === undefined ? null : (
         <>
-          <nav class="sections" aria-label={t("nav.label")}>
-            {shown.map((one) => (
-              <a href={sectionPath(one)} aria-current={one === section ? "page" : undefined}>
-                {t(`nav.${one}`)}
-              </a>
-            ))}
-            {features.shadow && !namespaces ? (
-              <a href="/shadow" aria-current={apiPath === "/api/v1/shadow" ? "page" : undefined}>
-                {t("nav.shadow")}
-              </a>
-            ) : null}
-          </nav>
+          <Navigation section={section} isTenant={namespaces !== undefined} />
           <Finder />
           {overview && <Strip overview={overview} />}
         </>
@@ -164,24 +153,4 @@ export const themes = ["system", "light", "dark"] as const satisfies readonly Th
 
 export function isTheme(text: unknown): text is Theme {
   return themes.some((theme) => theme === text);
-}
-
-/** The sections of the navigation, in order. */
-export const sections = [
-  "overview",
-  "pools",
-  "services",
-  "layer2",
-  "bgp",
-  "speakers",
-  "configuration",
-  "incidents",
-  "history",
-  "diagnostics",
-] as const;
-
-export type ConsoleSection = (typeof sections)[number];
-
-export function sectionPath(section: ConsoleSection): string {
-  return section === "overview" ? "/" : `/${section}`;
 }

@@ -24,6 +24,7 @@ export function HeldBack(props: { pool: PoolDetail }) {
   return (
     <ListTable<Line>
       section="held-back"
+      isFolded
       caption={t("heldBack.title")}
       rows={lines}
       shownMax={shownMax}

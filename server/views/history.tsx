@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
 
 import { type HistoryPage as Found, type HistoryGroup, historyKinds } from "#core/report/mod.ts";
+import { lastHoursText } from "../incident_text.ts";
 import { region } from "./hx.ts";
-import { HistoryList } from "./parts/history_list.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
+import { HistoryList } from "./parts/timeline.tsx";
 import { type HistoryFilter, historyPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
@@ -30,7 +31,7 @@ export function HistoryRegion({ history, query, nodes }: HistoryProps) {
         urlOf={(page) => historyPath({ ...query, page })}
         filters={<Filters query={query} nodes={nodes} />}
       />
-      <HistoryList hasHeadings rows={history.rows} />
+      <HistoryList rows={history.rows} />
       <p class="muted">
         {t(isLasting ? "history.lasting" : sharedEntriesMax ? "history.shared" : "history.memory", {
           shared: sharedEntriesMax ?? 0,
@@ -71,9 +72,7 @@ function Filters({ query, nodes }: Pick<HistoryProps, "query" | "nodes">) {
       <select name="hours" aria-label={t("history.period")}>
         {periods.map((period) => (
           <option value={String(period)} selected={period === hours}>
-            {period === 0
-              ? t("history.always")
-              : t("history.last", { duration: words.duration(period * 3_600_000) })}
+            {period === 0 ? t("history.always") : lastHoursText(period, words)}
           </option>
         ))}
       </select>

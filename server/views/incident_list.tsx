@@ -4,8 +4,15 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { Availability, Incident, IncidentPage } from "#core/report/mod.ts";
 import { incidentKinds } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/format.ts";
-import { availabilityText, firstNames, incidentCauseText, lengthText, periodText } from "../incident_text.ts";
-import { AvailabilityStrip, percentMin } from "./chart/past_strip.tsx";
+import {
+  availabilityText,
+  firstNames,
+  incidentCauseText,
+  lastHoursText,
+  lengthText,
+  periodText,
+} from "../incident_text.ts";
+import { AvailabilityStrip, PastLegend, percentMin } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
 import { Grade } from "./incidents.tsx";
 import { Quoted } from "./parts/inline.tsx";
@@ -33,14 +40,14 @@ export function IncidentsRegion(props: ListProps) {
     <div {...region(regionId, incidentsPath(query), ["history"])} class="stack">
       <ListToolbar list="incidents" shown={incidents} urlOf={(page) => urlOf({ page })}>
         <nav class="switch" aria-label={t("history.period")}>
-          {hourChoices.map((hours) => filter({ hours }, words.duration(hours * 3_600_000)))}
+          {hourChoices.map((hours) => filter({ hours }, lastHoursText(hours, words)))}
         </nav>
         <nav class="switch" aria-label={t("incidents.kind")}>
           {incidentKinds.map((kind) => filter({ kind }, t(`incidents.kind.${kind}`)))}
         </nav>
       </ListToolbar>
       <IncidentLanes {...props} />
-      {incidents.total === 0 ? <p class="calm muted">{t("incidents.none")}</p> : <IncidentTable {...props} />}
+      {incidents.total === 0 ? <p class="calm">{t("incidents.none")}</p> : <IncidentTable {...props} />}
       <p class="muted">
         {t(incidents.storeError ? "incidents.notKept" : "incidents.kept")}{" "}
         {incidents.storeError && <Quoted text={incidents.storeError} />}
@@ -97,7 +104,7 @@ function IncidentLanes({ lanes: { all, nodes, services, hidden }, query, isUnche
   return (
     <figure class="lanes">
       <figcaption>
-        {periodText(all, words)} <span class="muted">{availabilityText(all, words)}</span>
+        {periodText(all, words)}: {availabilityText(all, words)}
       </figcaption>
       <strong>{query.service ?? t("incidents.allServices")}</strong>
       {strip(all)}
@@ -153,16 +160,7 @@ function IncidentLanes({ lanes: { all, nodes, services, hidden }, query, isUnche
           );
         })}
       </svg>
-      <ul class="legend" aria-hidden="true">
-        {(["down", "ended", "paused", "unknown"] as const).map((kind) => (
-          <li>
-            <svg aria-hidden="true" width="10" height="10">
-              <rect class={`past-${kind}`} width="10" height="10" />
-            </svg>
-            {t(`incidents.legend.${kind}`)}
-          </li>
-        ))}
-      </ul>
+      <PastLegend periods={all.periods} also={["ended", "paused"]} isUnchecked={isUnchecked} />
     </figure>
   );
 }

@@ -1,71 +1,26 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
-import type { Availability, HistoryRow, Incident, IncidentPage, OutageRow } from "#core/report/mod.ts";
+import type { HistoryRow, Incident, OutageRow } from "#core/report/mod.ts";
 import { utcText } from "../i18n/mod.ts";
 import {
-  availabilityText,
   incidentSummary,
   lengthText,
   outageCauseText,
-  periodText,
   preventions,
   reportedCauses,
   roundedLength,
-  upShare,
 } from "../incident_text.ts";
-import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
 import { Section } from "./parts/blocks.tsx";
 import { Folded } from "./parts/folded.tsx";
-import { HistoryList } from "./parts/history_list.tsx";
-import { Clock, Mark, ServiceLink } from "./parts/inline.tsx";
+import { Clock, Mark, Sentence, ServiceLink } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
-import { incidentPath, incidentsPath } from "./paths.ts";
+import { HistoryList } from "./parts/timeline.tsx";
+import { incidentPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
 
 const outagesShownMax = 100;
-
-export interface Past {
-  /** Absent: of all Services that the user may see. */
-  service?: string;
-  bars: readonly Availability[];
-  incidents: IncidentPage;
-}
-
-/** For the overview and a Service's page. */
-export function PastSection({ past, isUnchecked }: { past: Past; isUnchecked?: boolean }) {
-  const { service, bars, incidents } = past;
-  return (
-    <Section name="past" title={t("nav.incidents")} all={incidentsPath({ service })} id="past">
-      <div class="incidents">
-        {bars.map((availability) => (
-          <figure>
-            <figcaption>
-              <span>{periodText(availability, words)}</span>
-              {service && availability.upMs + availability.partlyMs + availability.downMs > 0 && (
-                <strong class="number">{t("past.share", { share: upShare(availability) })}</strong>
-              )}
-              <span class="muted">{availabilityText(availability, words)}</span>
-            </figcaption>
-            <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} />
-          </figure>
-        ))}
-        <ol>
-          {incidents.rows.map((incident) => (
-            <li>
-              <a class="number" href={incidentPath(incident.id)} data-utc="">
-                {utcText(incident.startedAt)}
-              </a>
-              <Grade incident={incident} />
-              <Summary incident={incident} />
-            </li>
-          ))}
-        </ol>
-      </div>
-    </Section>
-  );
-}
 
 function Summary({ incident }: { incident: Incident }) {
   const { headlines, details } = incidentSummary(incident, now(), words);
@@ -111,13 +66,15 @@ export function IncidentRegion({ incident, timeline }: IncidentProps) {
       {advice.length > 0 && (
         <Section name="prevention" title={t("incident.prevention")}>
           {advice.map((text) => (
-            <p>{text}</p>
+            <p>
+              <Sentence text={text} />
+            </p>
           ))}
         </Section>
       )}
       <Outages outages={incident.outages} />
       <Section name="timeline" title={t("incident.timeline")}>
-        <HistoryList hasHeadings rows={timeline} />
+        <HistoryList rows={timeline} />
       </Section>
     </div>
   );
@@ -144,7 +101,7 @@ function Outages({ outages }: { outages: readonly OutageRow[] }) {
       columns={[
         column.state(t("column.state"), 9, (row) => <Grade incident={{ ...row, outages: [row] }} />),
         column.custom(t("column.service"), 15, ({ service }) => (
-          <th scope="row" class="clip">
+          <th scope="row" class="clip" title={service}>
             <ServiceLink service={service} />
           </th>
         )),

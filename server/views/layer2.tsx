@@ -1,14 +1,12 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import type { HistoryRow, Layer2Leader, Layer2Row, Page, Problem } from "#core/report/mod.ts";
+import type { Layer2Leader, Layer2Row, Page, Problem } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { nobodyMark } from "../service_state.ts";
-import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";
-import { Empty, Lines, MarkLine, Section } from "./parts/blocks.tsx";
-import { HistoryList } from "./parts/history_list.tsx";
-import { Age, Mark, SpeakerLink } from "./parts/inline.tsx";
+import { Empty, Lines, MarkLine } from "./parts/blocks.tsx";
+import { Age, Mark, Sentence, SpeakerLink } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type ColumnWidth, column, ListTable } from "./parts/table.tsx";
 import { type ListQuery, listPath, servicePath } from "./paths.ts";
@@ -17,27 +15,16 @@ import { now, ownNamespace, t, words } from "./reader.ts";
 
 interface Layer2Props {
   rows: Page<Layer2Row>;
-  /** Recent announcements and moves. */
-  moves: readonly HistoryRow[];
   /** Conflicts and outages from all pages of the table. */
   alarms: readonly Problem[];
   query: ListQuery;
 }
 
 export function Layer2Region(props: Layer2Props) {
-  const { rows, moves, alarms, query } = props;
+  const { rows, alarms, query } = props;
   return (
-    <div {...region("layer2", listPath("/layer2", query), ["layer2", "history"])} class="stack">
-      {alarms.length === 0 ? null : (
-        <Section name="attention" title={t("overview.attention")}>
-          <ProblemCards problems={alarms} />
-        </Section>
-      )}
-      {moves.length === 0 ? null : (
-        <Section name="timeline" title={t("layer2.moves")} aside={<a href="#moves">{t("moves.list")}</a>}>
-          <MovesTimeline rows={moves} />
-        </Section>
-      )}
+    <div {...region("layer2", listPath("/layer2", query), ["layer2"])} class="stack">
+      <ProblemCards problems={alarms} />
       <ListToolbar list="layer2" urlOf={(page) => listPath("/layer2", { ...query, page })} shown={rows} />
       {rows.total === 0 ? (
         <Empty
@@ -49,9 +36,6 @@ export function Layer2Region(props: Layer2Props) {
       ) : (
         <LeaderTable rows={rows.rows} />
       )}
-      <Section name="moves" title={t("moves.caption")} id="moves">
-        <HistoryList rows={moves} />
-      </Section>
     </div>
   );
 }
@@ -77,16 +61,16 @@ export function LeaderTable({ rows }: { rows: Layer2Row[] }) {
             </div>
           )),
         ),
-        column.text(t("path.announcer"), 14, (row) => <Leaders row={row} />),
+        column.text(t("path.announcer"), 12, (row) => <Leaders row={row} />),
         column.text(t("layer2.interface"), 14, ({ leaders }) =>
           leaders.map((leader) => <Interfaces leader={leader} />),
         ),
-        byLeader(t("column.since"), 6, ({ since }) => <Age at={since} />),
+        byLeader(t("layer2.since"), 8, ({ since }) => <Age at={since} />),
         byLeader(t("layer2.gratuitous"), 7, ({ gratuitousAt }) => <Age at={gratuitousAt} />),
-        byLeader(t("layer2.traffic"), 12, ({ counters }) =>
+        byLeader(t("layer2.traffic"), 11, ({ counters }) =>
           counters ? `${words.number(counters.requests)} / ${words.number(counters.responses)}` : "–",
         ),
-        column.long(t("layer2.candidates"), 17, (row) => <Succession row={row} />),
+        column.long(t("layer2.candidates"), 14, (row) => <Succession row={row} />),
       ]}
     />
   );
@@ -177,7 +161,7 @@ function Succession({ row }: { row: Layer2Row }) {
           ? t("layer2.noCandidate")
           : backup === undefined
             ? t("layer2.noBackup")
-            : t("layer2.backup", { node: backup.node })}
+            : backup.node}
         {more > 0 ? <span class="muted"> +{words.number(more)}</span> : null}
         {excluded.length > 0 ? (
           <span class="muted"> · {t("layer2.excluded", { count: excluded.length })}</span>
@@ -187,13 +171,17 @@ function Succession({ row }: { row: Layer2Row }) {
         {all.slice(0, shownMax).map((one) => (
           <li>
             <span class="number">{one.rank === 0 ? "–" : `${one.rank}.`}</span> <strong>{one.node}</strong>{" "}
-            <span>{words.reason(one.why)}</span>
+            <Sentence text={words.reason(one.why)} />
           </li>
         ))}
         {all.length > shownMax ? (
           <li class="muted">{t("policies.more", { count: all.length - shownMax })}</li>
         ) : null}
-        {note === undefined ? null : <li>{words.reason(note)}</li>}
+        {note === undefined ? null : (
+          <li>
+            <Sentence text={words.reason(note)} />
+          </li>
+        )}
       </ol>
     </details>
   );

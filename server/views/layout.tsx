@@ -6,8 +6,8 @@ import { asset } from "../assets.ts";
 import { foreignText } from "../i18n/foreign_text.ts";
 import type { ConsoleEnv } from "../routes/context.ts";
 import { ContactBanners } from "./contact.tsx";
-import type { ConsoleSection } from "./header.tsx";
 import { Header } from "./header.tsx";
+import { type ConsoleSection, Tabs } from "./navigation.tsx";
 import { Heading } from "./parts/blocks.tsx";
 import { Mark, plainLink } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
@@ -77,6 +77,13 @@ export function Layout(props: LayoutProps) {
           {t("skip")}
         </a>
         <Header {...props} />
+        {session && (
+          <Tabs
+            section={props.section}
+            isTenant={session.identity.namespaces !== undefined}
+            hasShadow={features.shadow !== undefined}
+          />
+        )}
         {overview && <Banners contact={overview} isSafeMode={props.isSafeMode} />}
         {session && <ContactBanners isProxied={session.isProxied === true} />}
         <p

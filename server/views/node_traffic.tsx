@@ -2,7 +2,7 @@
 
 import type { BusyAddress, ClusterTraffic, NodeTraffic } from "#core/report/mod.ts";
 import { MarkLine, Section } from "./parts/blocks.tsx";
-import { Ago, ServiceLink, SpeakerLink } from "./parts/inline.tsx";
+import { Ago, Sentence, ServiceLink, SpeakerLink } from "./parts/inline.tsx";
 import { t, words } from "./reader.ts";
 
 const busiestShownMax = 5;
@@ -23,15 +23,14 @@ export function TrafficSection({ traffic }: { traffic: ClusterTraffic | undefine
   const faulty = nodes.slice(busiest.length).filter(({ networkFault }) => networkFault);
   const shown = [...busiest, ...faulty.slice(0, faultyShownMax)];
   const notes = [
-    highestBitsPerSecond === 0 && t("traffic.none"),
+    t(highestBitsPerSecond === 0 ? "traffic.none" : "traffic.scale"),
     busiest.length > 0 &&
       nodes.length > shown.length &&
       t("traffic.more", { count: nodes.length - shown.length }),
     uncountedNodes > 0 && t("traffic.uncounted", { count: uncountedNodes }),
   ].filter(Boolean);
-  const legend = busiest.length > 0 && <span class="muted">{t("traffic.scale")}</span>;
   return (
-    <Section name="traffic" id="traffic" title={t("traffic.title")} aside={legend}>
+    <Section name="traffic" title={t("traffic.title")} isFolded>
       {shown.length > 0 && (
         <ol class="node-traffic">
           {shown.map((row) => (
@@ -72,7 +71,7 @@ function NodeRow({ row, scale }: { row: NodeTraffic; scale: number }) {
         <MarkLine
           tone={networkFault.isShared ? "warning" : "critical"}
           word={t("speaker.networkFault")}
-          text={words.reason(networkFault.why)}
+          text={<Sentence text={words.reason(networkFault.why)} />}
         />
       )}
     </li>

@@ -2,7 +2,7 @@
 
 import { isFinding } from "#core/config/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
-import { Mark, type Tone } from "./parts/inline.tsx";
+import { Mark, Sentence, type Tone } from "./parts/inline.tsx";
 import { poolPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
@@ -51,8 +51,7 @@ function isTaken({ steps }: { steps: readonly TraceStep[] }): boolean {
 
 function Stage({ stage, steps, isPassed }: StageProps) {
   const sorted = steps.toSorted((a, b) => weight[a.verdict] - weight[b.verdict]);
-  // The order of an election explains no fault.
-  const shown = sorted.filter(({ why }) => !why.code.match(/^announce\.(won|lost)$/)).slice(0, stepsShownMax);
+  const shown = sorted.filter(({ why }) => why.code !== "announce.lost").slice(0, stepsShownMax);
   const rest = sorted.filter((step) => !shown.includes(step));
   return (
     <li data-verdict={isPassed && !isPartlyBlocked(stage, steps) ? "chosen" : stageOutcome(steps, isPassed)}>
@@ -76,7 +75,9 @@ function Steps({ steps }: { steps: readonly TraceStep[] }) {
         <li data-verdict={step.verdict}>
           <StepMark step={step} />
           <Subject step={step} />
-          <span class="sentence">{words.reason(step.why)}</span>
+          <span class="sentence">
+            <Sentence text={words.reason(step.why)} />
+          </span>
         </li>
       ))}
     </ul>

@@ -1,16 +1,19 @@
 /** @jsxImportSource hono/jsx */
 
-import type { AcceptedRoutes, PeerRoute, PeerSession, RoutePage } from "#core/report/mod.ts";
+import type { AcceptedRoutes, PeerRoute, PeerSession, Problem, RoutePage } from "#core/report/mod.ts";
 import { sessionCondition } from "#core/report/shapes/mod.ts";
+import { lastHoursText } from "../incident_text.ts";
 import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
-import { SessionStrip } from "./chart/past_strip.tsx";
+import { PastLegend, SessionStrip } from "./chart/past_strip.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { Empty, Fact, Section } from "./parts/blocks.tsx";
-import { Mark, ServiceLink, type Tone } from "./parts/inline.tsx";
+import { Mark, Sentence, ServiceLink, type Tone } from "./parts/inline.tsx";
 import { choice, ListToolbar } from "./parts/list_toolbar.tsx";
+import { ObjectPage } from "./parts/object_page.tsx";
 import { column, type ListColumn, ListTable, Table } from "./parts/table.tsx";
 import { historyPath, listPath, peerPath, type RouteQuery, speakerPath } from "./paths.ts";
+import { ProblemCards } from "./problems.tsx";
 import { t, words } from "./reader.ts";
 import { SessionDetails } from "./session_details.tsx";
 import { sessionColumns } from "./sessions.tsx";
@@ -29,28 +32,47 @@ export interface PeerProps {
   sessions: readonly PeerSession[];
   routes: RoutePage;
   accepted: AcceptedRoutes | undefined;
+  /** The problems whose subject is the BGPPeer. */
+  problems: readonly Problem[];
   query: RouteQuery;
-}
-
-export function PeerButtons({ peer }: Pick<PeerProps, "peer">) {
-  return (
-    <>
-      <ObjectActions target={{ kind: "BGPPeer", name: peer }} />
-      <a href={`/setup/routers/${encodeURIComponent(peer)}`}>{t("router.link")}</a>
-    </>
-  );
 }
 
 export function PeerRegion(props: PeerProps) {
   const { peer, query, sessions } = props;
   const everyMs = sessions.length > sessionsInSightMax ? largeRegionThrottleMs : undefined;
   return (
-    <div {...region(regionId, peerPath(peer, query), ["bgp", "history"], everyMs)} class="stack">
-      <Facts {...props} />
+    <ObjectPage
+      region={region(regionId, peerPath(peer, query), ["bgp", "history"], everyMs)}
+      name={peer}
+      state={<State {...props} />}
+      actions={
+        <>
+          <ObjectActions target={{ kind: "BGPPeer", name: peer }} />
+          <a class="button" href={`/setup/routers/${encodeURIComponent(peer)}`}>
+            {t("router.link")}
+          </a>
+        </>
+      }
+      trouble={<ProblemCards problems={props.problems} />}
+      facts={<Facts {...props} />}
+      details={<AcceptedRouteList accepted={props.accepted} />}
+    >
       <Sessions {...props} />
       <Routes {...props} />
-      <AcceptedRouteList accepted={props.accepted} />
-    </div>
+    </ObjectPage>
+  );
+}
+
+function State({ sessions }: PeerProps) {
+  const { up = [], down = [], unknown = [] } = Object.groupBy(sessions, sessionCondition);
+  const known = t("figures.sessions", { count: up.length, total: up.length + down.length });
+  return (
+    <>
+      {unknown.length < sessions.length && (
+        <Mark tone={down.length === 0 ? "good" : "critical"} word={known} />
+      )}
+      {unknown.length > 0 && <Mark tone="idle" word={t("figures.unknown", { count: unknown.length })} />}
+    </>
   );
 }
 
@@ -58,19 +80,9 @@ function Facts({ sessions }: PeerProps) {
   const distinct = (values: readonly string[]) => [...new Set(values)];
   const total = (field: "prefixesSent" | "prefixesReceived") =>
     words.number(sessions.reduce((sum, session) => sum + session[field], 0));
-  const { up = [], down = [], unknown = [] } = Object.groupBy(sessions, sessionCondition);
   const returnPools = distinct(sessions.flatMap((session) => session.returnPools ?? []));
   return (
-    <dl class="facts">
-      <Fact name={t("bgp.sessions")}>
-        {unknown.length < sessions.length && (
-          <Mark
-            tone={down.length === 0 ? "good" : "critical"}
-            word={t("peer.established", { up: up.length, total: up.length + down.length })}
-          />
-        )}{" "}
-        {unknown.length > 0 && <Mark tone="idle" word={t("figures.unknown", { count: unknown.length })} />}
-      </Fact>
+    <>
       <Fact name={t("column.address")} kind="address">
         <FirstNames names={distinct(sessions.map(({ address }) => address))} />
       </Fact>
@@ -80,24 +92,15 @@ function Facts({ sessions }: PeerProps) {
       <Fact name={t("bgp.prefixes")}>
         {total("prefixesSent")} / {total("prefixesReceived")}
       </Fact>
-      {returnPools.length === 0 ? null : (
-        <Fact name={t("peer.returnPools")}>
-          <FirstNames names={returnPools} />
-        </Fact>
-      )}
-    </dl>
+      <Fact name={t("peer.returnPools")}>{returnPools.length > 0 && <FirstNames names={returnPools} />}</Fact>
+    </>
   );
 }
 
 function Sessions({ peer, sessions, query }: PeerProps) {
-  const period = words.duration(query.hours * 3_600_000);
+  const period = lastHoursText(query.hours, words);
   const periodLink = (hours: number) =>
-    choice(
-      regionId,
-      peerPath(peer, { ...query, hours }),
-      hours === query.hours,
-      words.duration(hours * 3_600_000),
-    );
+    choice(regionId, peerPath(peer, { ...query, hours }), hours === query.hours, lastHoursText(hours, words));
   const first = sessions.slice(0, sessionsInSightMax);
   const others = sessions.slice(sessionsInSightMax, sessionsShownMax);
   const unseen = sessions.length - first.length - others.length;
@@ -106,7 +109,8 @@ function Sessions({ peer, sessions, query }: PeerProps) {
       <div class="title">
         <h2 id="sessions-title">{t("bgp.sessions")}</h2>
         <div class="actions">
-          <a href={historyPath({ group: "sessions", search: peer })}>{t("nav.history")}</a>
+          <PastLegend periods={first.flatMap(({ past }) => past.periods.slice(-1))} also={["up", "ended"]} />
+          <a href={historyPath({ group: "sessions", search: peer })}>{t("nav.past")}</a>
           <nav class="switch" aria-label={t("history.period")}>
             {periods.map(periodLink)}
           </nav>
@@ -134,9 +138,9 @@ function SessionTable({ sessions, period }: SessionTableProps) {
   const common = sessionColumns();
   const columns: ListColumn<PeerSession>[] = [
     common.state,
-    column.name(t("column.node"), 12, ({ node }) => node, speakerPath),
+    column.name(t("column.node"), 10, ({ node }) => node, speakerPath),
     common.since,
-    column.long(t("peer.past", { period }), 21, ({ past }) => <SessionStrip past={past} />),
+    column.long(period, 14, ({ past }) => <SessionStrip past={past} />),
     column.number(t("peer.downTotal"), 9, ({ past }) => (
       <>
         {past.outages === 0 ? "–" : words.elapsed(past.downMs)}
@@ -204,12 +208,16 @@ function RouteTable({ peer, routes, query }: PeerProps) {
               </>
             ))}
             <More names={services} />
-            {why === undefined ? null : <div class="why">{words.reason(why)}</div>}
+            {why === undefined ? null : (
+              <div>
+                <Sentence text={words.reason(why)} />
+              </div>
+            )}
           </>
         )),
-        column.text(t("column.node"), 12, ({ nodes }) => <FirstNames names={nodes} />),
-        column.address(t("peer.nextHops"), 15, ({ nextHops }) => <FirstNames names={nextHops} />),
-        column.address(t("peer.communities"), 15, ({ communities }) => communities.join(" ") || "–"),
+        column.text(t("network.column.nodes"), 14, ({ nodes }) => <FirstNames names={nodes} />),
+        column.address(t("peer.nextHops"), 12, ({ nextHops }) => <FirstNames names={nextHops} />),
+        column.address(t("peer.communities"), 12, ({ communities }) => communities.join(" ") || "–"),
         column.text(t("peer.attributes"), 14, (route) => attributesText(route)),
       ]}
     />

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import { serviceKey } from "#core/ipam/mod.ts";
-import type { AddressHolder, PoolDetail } from "#core/report/mod.ts";
+import type { AddressHolder, PoolDetail, Problem } from "#core/report/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { nobodyMark } from "../service_state.ts";
 import { ReserveForm } from "./actions/address_form.tsx";
@@ -13,71 +13,80 @@ import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty, Fact, Section } from "./parts/blocks.tsx";
 import { Mark, ServiceLink } from "./parts/inline.tsx";
 import { Pager } from "./parts/list_toolbar.tsx";
-import { PoolMeters } from "./parts/pool_meter.tsx";
+import { ObjectPage } from "./parts/object_page.tsx";
+import { PoolMeters, PoolState } from "./parts/pool_meter.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { listPath, pageSizeDefault, poolPath, servicesPath } from "./paths.ts";
 import { Policies } from "./pool_policies.tsx";
 import { Advertisements, AllowedServices, Ranges } from "./pools.tsx";
+import { ProblemCards } from "./problems.tsx";
 import { may, t, words } from "./reader.ts";
 
 interface PoolProps {
   pool: PoolDetail;
   /** Page of the list of holders, from 1. */
   page: number;
+  /** The problems whose subject is the pool. */
+  problems: readonly Problem[];
 }
 
 const regionId = "pool";
 const largeMap = 512;
 
-export function PoolButtons({ name }: { name: string }) {
-  return (
-    <>
-      <ObjectActions target={{ kind: "IPAddressPool", name }} />
-      {may("create", { kind: "IPAddressPool" }) && (
-        <a href={`/setup/test?pool=${encodeURIComponent(name)}`}>{t("setup.test")}</a>
-      )}
-    </>
-  );
-}
-
 export function PoolRegion(props: PoolProps) {
-  const { pool, page } = props;
-  const url = listPath(poolPath(pool.name), { page });
-  const everyMs = pool.cells.length > largeMap ? largeRegionThrottleMs : undefined;
+  const { pool, page, problems } = props;
+  const { name, policies, cells } = pool;
+  const everyMs = cells.length > largeMap ? largeRegionThrottleMs : undefined;
+  // For DHCP, only the server knows the free addresses.
+  const hasRanges = pool.dhcpInterface === undefined;
+  const free = cells.find(({ state }) => state === "free");
   return (
-    <div {...region(regionId, url, ["pools"], everyMs)} class="stack">
-      <PoolFacts pool={pool} />
-      {pool.policies === undefined ? null : <Policies pool={pool.name} policies={pool.policies} />}
-      {pool.dhcpInterface === undefined ? <OwnRanges {...props} /> : null}
-      <HeldBack {...props} />
+    <ObjectPage
+      region={region(regionId, listPath(poolPath(name), { page }), ["pools"], everyMs)}
+      name={name}
+      state={<PoolState pool={pool} />}
+      actions={
+        <>
+          <ObjectActions target={{ kind: "IPAddressPool", name }} />
+          {may("create", { kind: "IPAddressPool" }) && (
+            <a class="button" href={`/setup/test?pool=${encodeURIComponent(name)}`}>
+              {t("setup.test")}
+            </a>
+          )}
+        </>
+      }
+      trouble={<ProblemCards problems={problems} />}
+      facts={<PoolFacts pool={pool} />}
+      details={
+        <>
+          {policies && <Policies pool={name} policies={policies} />}
+          <HeldBack {...props} />
+        </>
+      }
+    >
+      {hasRanges && <PoolMap pool={pool} />}
+      {hasRanges && free && <ReserveForm pool={name} address={free.first} />}
       <Holders {...props} />
-    </div>
+    </ObjectPage>
   );
 }
 
-/** The map, and a way to reserve a free address. For DHCP only the server knows those. */
-function OwnRanges({ pool }: PoolProps) {
+function PoolMap({ pool }: { pool: PoolDetail }) {
   // IPv4 and IPv6 cells have different sizes and get separate maps.
   const byFamily = Object.values(Object.groupBy(pool.cells, ({ first }) => (first.includes(":") ? 6 : 4)));
-  const free = pool.cells.find(({ state }) => state === "free");
   return (
-    <>
-      <Section name="map" title={t("map.title")} aside={<MapLegend cells={pool.cells} />}>
-        {byFamily.map((cells) => (
-          <AddressMap cells={cells} />
-        ))}
-        {pool.cellSize === "1" ? null : (
-          <p class="muted">{t("map.blocks", { size: words.count(pool.cellSize) })}</p>
-        )}
-      </Section>
-      {free === undefined ? null : <ReserveForm pool={pool.name} address={free.first} />}
-    </>
+    <Section name="map" title={t("map.title")} aside={<MapLegend cells={pool.cells} />}>
+      {byFamily.map((cells) => (
+        <AddressMap cells={cells} />
+      ))}
+      {pool.cellSize !== "1" && <p class="more">{t("map.blocks", { size: words.count(pool.cellSize) })}</p>}
+    </Section>
   );
 }
 
 function PoolFacts({ pool }: { pool: PoolDetail }) {
   return (
-    <dl class="facts">
+    <>
       <Fact name={t("pools.use")} isWide>
         <PoolMeters pool={pool} />
       </Fact>
@@ -93,7 +102,7 @@ function PoolFacts({ pool }: { pool: PoolDetail }) {
       <Fact name={t("nav.services")} kind="number">
         <a href={servicesPath({ search: `pool:${pool.name}` })}>{words.number(pool.serviceCount)}</a>
       </Fact>
-    </dl>
+    </>
   );
 }
 

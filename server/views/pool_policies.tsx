@@ -34,7 +34,7 @@ export function Policies({ pool, policies }: { pool: string; policies: PoolPolic
   const list = (term: string, annotation: string, items: Child[]) =>
     policy(term, annotation, items.length > 0 && <Listed items={items} />);
   return (
-    <Section name="policies" title={t("policies.title")}>
+    <Section name="policies" title={t("policies.title")} isFolded>
       <dl class="facts policies">
         {prefix &&
           policy(t("policies.prefix", { interface: prefix.interface }), "prefix-from", prefixLines(prefix))}

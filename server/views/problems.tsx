@@ -4,75 +4,74 @@ import { problemCodes } from "#core/problem/mod.ts";
 import type { Problem, Remedy } from "#core/report/mod.ts";
 import { effectTexts, problemDetails, problemEntry, problemTitle } from "../problem_text.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
-import { Folded } from "./parts/folded.tsx";
-import { Ago, Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
+import { Ago, Mark, QuotedLine, Sentence, ServiceLink } from "./parts/inline.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
 import { editPath, innerPath } from "./paths.ts";
 import { may, t, words } from "./reader.ts";
 
 /** More cards would push the map off the screen, so they are folded. */
 const shownMax = 3;
+const namedMax = 2;
 
-/** A card for each cause, most harmful first. */
+/** A card for each cause, most harmful first. It has one line until it is opened, and an only card is open from the start. */
 export function ProblemCards({ problems }: { problems: readonly Problem[] }) {
-  const cards = (some: readonly Problem[]) => (
-    <ul class="cards">
-      {some.map((problem) => (
-        <Card problem={problem} />
-      ))}
-    </ul>
-  );
-  const rest = problems.slice(shownMax);
+  if (problems.length === 0) return null;
+  const cardOf = (problem: Problem) => <Card problem={problem} isOpen={problems.length === 1} />;
+  const rest = problems.length > shownMax + 1 ? problems.slice(shownMax) : [];
   return (
-    <>
-      {cards(problems.slice(0, shownMax))}
-      {rest.length === 0 ? null : (
-        <details id="more-problems" class="more-cards">
-          <summary>
-            <Mark tone={rest[0]?.severity ?? "info"} word={t("problems.more", { count: rest.length })} />
-          </summary>
-          {cards(rest)}
-        </details>
+    <ul class="cards" aria-label={t("overview.attention")}>
+      {problems.slice(0, problems.length - rest.length).map(cardOf)}
+      {rest.length > 0 && (
+        <li>
+          <details id="more-problems">
+            <summary>
+              <Mark tone={rest[0]?.severity ?? "info"} word={t("problems.more", { count: rest.length })} />
+            </summary>
+            <ul class="cards">{rest.map(cardOf)}</ul>
+          </details>
+        </li>
       )}
-    </>
+    </ul>
   );
 }
 
-function Card({ problem }: { problem: Problem }) {
+function Card({ problem, isOpen }: { problem: Problem; isOpen: boolean }) {
   const { code, severity, why, refusals, since, effect, remedy, href } = problem;
   const { ours, quoted } = problemDetails(problem, words);
-  const effects = effectTexts(problem, words);
+  const effects = effectTexts(problem, words).join(" · ");
   const { title, subject } = problemTitle(problem, words);
-  const examples = effect?.services.filter((service) => service !== problem.subject) ?? [];
+  const services = effect?.services ?? [];
+  const named = services.length > 0 && services.length <= namedMax ? services.join(", ") : subject;
   return (
     <li data-severity={severity}>
-      <p class="card-head">
-        <Mark tone={severity} word={effects.join(" · ") || title} />
-        <span class="number muted">{since === undefined ? null : <Ago at={since} />}</span>
-      </p>
-      <h3>
-        <a href={innerPath(href)}>
+      <details id={`problem:${code}:${problem.subject}`} open={isOpen}>
+        <summary>
           <span class="visually-hidden">{t(`severity.${severity}`)}: </span>
-          {effects.length > 0 && `${title}: `}
-          <bdi>{subject}</bdi>
-        </a>
-      </h3>
-      <div class="cause">
-        {why === undefined ? null : <ReasonList why={why} refusals={refusals} isHeadlineOnly />}
-        <Folded details={quoted === undefined ? ours : [...ours, <Quoted text={quoted} />]} />
-      </div>
-      <RemedyText text={words.remedy(problem)} />
-      <div class="card-foot">
-        {remedy === undefined ? null : <RemedyButton remedy={remedy} about={subject} />}
-        {examples.length === 0 ? null : (
-          <span class="clip muted">
-            {examples.map((service) => (
-              <ServiceLink service={service} />
-            ))}
+          <Mark tone={severity} word={effects || title} /> <bdi class="about">{named}</bdi>{" "}
+          <span class="cause">
+            {why && !refusals ? <Sentence text={words.headline(why)} /> : effects && title}
           </span>
-        )}
-        <ProblemCodeLink code={code} />
-      </div>
+        </summary>
+        <div class="card-body">
+          {why && refusals && <ReasonList why={why} refusals={refusals} isHeadlineOnly />}
+          {ours.map((text) => (
+            <p>
+              <Sentence text={text} />
+            </p>
+          ))}
+          <QuotedLine text={quoted} />
+          <RemedyText text={words.remedy(problem)} />
+          <p class="card-foot">
+            <a href={innerPath(href)}>
+              {title}: <bdi>{subject}</bdi>
+            </a>
+            {services.map((service) => service !== problem.subject && <ServiceLink service={service} />)}
+            {since !== undefined && <Ago at={since} />}
+            <ProblemCodeLink code={code} />
+          </p>
+        </div>
+      </details>
+      {remedy && <RemedyButton remedy={remedy} about={subject} />}
     </li>
   );
 }
@@ -80,7 +79,7 @@ function Card({ problem }: { problem: Problem }) {
 export function RemedyText({ text }: { text: string }) {
   return (
     <p class="remedy">
-      <strong>{t("problems.remedy")}:</strong> {text}
+      <strong>{t("problems.remedy")}:</strong> <Sentence text={text} />
     </p>
   );
 }
@@ -121,7 +120,7 @@ function RemedyButton({ remedy, about }: { remedy: Remedy; about: string }) {
 export function ProblemHelpPage() {
   return (
     <div class="stack">
-      <p class="muted">{t("help.intro")}</p>
+      <p class="help">{t("help.intro")}</p>
       {problemCodes.map((code) => {
         const { title, message, remedy, facts } = problemEntry(code, words);
         return (
@@ -129,7 +128,9 @@ export function ProblemHelpPage() {
             <h2>
               {title} <small class="tag">{code}</small>
             </h2>
-            <p>{message}</p>
+            <p>
+              <Sentence text={message} />
+            </p>
             <RemedyText text={remedy} />
             <p class="muted">{facts.join(" ")}</p>
           </section>

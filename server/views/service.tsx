@@ -1,101 +1,145 @@
 /** @jsxImportSource hono/jsx */
 
-import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
+import type { Availability, HistoryRow, ServiceDetail } from "#core/report/mod.ts";
 import { briefSummaryOf } from "../explanation.ts";
 import { serviceRemedy } from "../problem_text.ts";
-import { serviceMark, serviceState } from "../service_state.ts";
+import { serviceMark } from "../service_state.ts";
 import { ServiceActions } from "./actions/address_form.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { ForecastSection } from "./forecast.tsx";
 import { region } from "./hx.ts";
-import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
-import { Fact, Section } from "./parts/blocks.tsx";
+import { Fact, Lines, Section } from "./parts/blocks.tsx";
 import { Folded } from "./parts/folded.tsx";
-import { SubjectHistory } from "./parts/history_list.tsx";
-import { Age, Mark, plainLink } from "./parts/inline.tsx";
+import { Age, Mark, plainLink, Sentence, type Tone } from "./parts/inline.tsx";
+import { ActionMenu, ObjectPage } from "./parts/object_page.tsx";
+import { Timeline } from "./parts/timeline.tsx";
 import { PathView } from "./path_view.tsx";
 import { listPath, poolPath, servicePath } from "./paths.ts";
 import { RemedyText } from "./problems.tsx";
-import { t, words } from "./reader.ts";
-import { ServiceCheck, ServiceEgress } from "./service_check.tsx";
+import { may, t, words } from "./reader.ts";
+import { CheckButton, ServiceCheck, ServiceEgress } from "./service_check.tsx";
 import { ServiceEvents } from "./service_events.tsx";
-
-const regionId = "service";
 
 interface ServiceProps {
   service: ServiceDetail;
   history: readonly HistoryRow[];
-  past: Past;
+  availability: Availability;
   /** Pools to move it to. */
   pools: readonly string[];
   /** The nodes with a speaker. */
   nodes: readonly string[];
+  /** The user has just repeated the delivery check, and waits for its result. */
+  hasAskedCheck: boolean;
 }
 
-export function ServiceRegion({ service, pools, nodes, history, past }: ServiceProps) {
-  const url = servicePath(service.namespace, service.name);
-  const { summary, details } = briefSummaryOf(service, words);
-  const remedy = serviceRemedy(service.problem, words);
+export function ServiceRegion(props: ServiceProps) {
+  const { service, pools, nodes, history, availability, hasAskedCheck } = props;
+  const { namespace, name } = service;
+  const url = servicePath(namespace, name);
+  const mark = serviceMark(service, words);
   return (
-    <div {...region(regionId, url, ["services", "layer2", "bgp", "history"])} class="stack">
-      <ServiceFacts service={service} />
-      <Section name="path" title={t("path.title")} aside={plainLink(`/api/v1${url}/explain`, t("path.json"))}>
-        <p class="summary" data-utc="">
-          {summary}
-        </p>
-        <Folded details={details} />
-        {remedy === undefined ? null : <RemedyText text={remedy} />}
-        {service.map && service.addresses.length > 0 ? <NetworkMapView map={service.map} /> : null}
-        <details
-          id="steps"
-          class="steps"
-          open={!service.phase && (serviceState(service).key !== "announced" || !service.isReachable)}
-        >
-          <summary>{t("playground.why")}</summary>
-          <PathView trace={service.trace} />
-        </details>
-      </Section>
-      <PastSection past={past} isUnchecked={service.health === "announced"} />
-      <ForecastSection forecast={service.forecast} />
-      <ServiceCheck service={service} />
-      <ServiceEgress egress={service.egress} />
+    <ObjectPage
+      region={region("service", hasAskedCheck ? `${url}?done=probe` : url, [
+        "services",
+        "layer2",
+        "bgp",
+        "history",
+      ])}
+      name={name}
+      state={<Mark {...mark} />}
+      actions={
+        <>
+          <CheckButton service={service} />
+          {may("patch", { kind: "Service", namespace, name }) && (
+            <ActionMenu label={t("service.change")}>
+              <ServiceActions service={service} pools={pools} nodes={nodes} />
+            </ActionMenu>
+          )}
+        </>
+      }
+      trouble={<Summary service={service} tone={mark.tone} />}
+      facts={<ServiceFacts service={service} />}
+      details={
+        <>
+          <Section name="steps" title={t("service.steps")} isFolded isOpen={service.addresses.length === 0}>
+            <PathView trace={service.trace} />
+            {plainLink(`/api/v1${url}/explain`, t("path.json"))}
+          </Section>
+          {!hasAskedCheck && <ServiceCheck tries={service.tries} isFolded />}
+          <ServiceEgress egress={service.egress} />
+          <ForecastSection forecast={service.forecast} />
+          <ServiceEvents events={service.events} />
+        </>
+      }
+    >
+      {hasAskedCheck && <ServiceCheck tries={service.tries} isFolded={false} />}
+      <TrafficPath service={service} />
       <TrafficCharts series={service.throughput} />
-      <ServiceActions service={service} pools={pools} nodes={nodes} />
-      <SubjectHistory
+      <Timeline
         rows={history}
-        subject={{ is: "service", name: `${service.namespace}/${service.name}` }}
+        subject={{ is: "service", name: `${namespace}/${name}` }}
+        availability={availability}
+        isUnchecked={service.health === "announced"}
       />
-      <ServiceEvents events={service.events} />
+    </ObjectPage>
+  );
+}
+
+/** A Service that simply answers needs no words. */
+function Summary({ service, tone }: { service: ServiceDetail; tone: Tone }) {
+  const { clauses, details } = briefSummaryOf(service, words);
+  // The first clause names the address and its node, as the facts do.
+  const sentences = clauses.slice(service.announcers.length > 0 ? 1 : 0);
+  const remedy = serviceRemedy(service.problem, words);
+  if (!remedy && sentences.length <= (tone === "good" ? 1 : 0)) return null;
+  return (
+    <div class="trouble" data-severity={tone}>
+      <p class="summary">
+        {sentences.map((text) => (
+          <>
+            <Sentence text={text} />{" "}
+          </>
+        ))}
+      </p>
+      {remedy && <RemedyText text={remedy} />}
+      <Folded details={details} />
     </div>
   );
 }
 
-function ServiceFacts({ service }: { service: ServiceDetail }) {
-  const isAtLayer2 = service.announcers.some(({ protocol }) => protocol === "layer2");
+/** The map, and why this node announces the address. */
+function TrafficPath({ service: { map, addresses, trace } }: { service: ServiceDetail }) {
+  if (!map || addresses.length === 0) return null;
+  const won = trace.find(({ why }) => /^announce\.(won|last-resort)/.test(why.code));
   return (
-    <dl class="facts">
-      <Fact name={t("column.state")}>
-        <Mark {...serviceMark(service, words)} />
-      </Fact>
+    <Section name="path" title={t("path.title")}>
+      <NetworkMapView map={map} />
+      {won && (
+        <p id="why-node" class="more">
+          <Sentence text={words.reason(won.why)} />
+        </p>
+      )}
+    </Section>
+  );
+}
+
+function ServiceFacts({ service }: { service: ServiceDetail }) {
+  const { addresses, pool, announcers, shares, owner } = service;
+  const isAtLayer2 = announcers.some(({ protocol }) => protocol === "layer2");
+  const linked = (address: string) => <a href={listPath("/layer2", { search: address })}>{address}</a>;
+  return (
+    <>
       <Fact name={t("column.address")} kind="address">
-        {service.addresses.length === 0
-          ? "–"
-          : service.addresses.map((address) => (
-              <div>
-                {isAtLayer2 ? <a href={listPath("/layer2", { search: address })}>{address}</a> : address}
-              </div>
-            ))}
+        {addresses.length > 0 && <Lines items={isAtLayer2 ? addresses.map(linked) : addresses} />}
       </Fact>
-      <Fact name={t("column.pool")}>
-        {service.pool === undefined ? "–" : <a href={poolPath(service.pool)}>{service.pool}</a>}
-      </Fact>
+      <Fact name={t("column.pool")}>{pool && <a href={poolPath(pool)}>{pool}</a>}</Fact>
       <Fact name={t("column.announcer")}>
-        <AnnouncerList announcers={service.announcers} />
+        {announcers.length > 0 && <AnnouncerList announcers={announcers} />}
       </Fact>
-      <Fact name={t("column.shares")}>{service.shares && <ShareList shares={service.shares} />}</Fact>
-      <Fact name={t("column.owner")}>{service.owner && `${service.owner.by} ${service.owner.name}`}</Fact>
+      <Fact name={t("column.shares")}>{shares && <ShareList shares={shares} />}</Fact>
+      <Fact name={t("column.owner")}>{owner && `${owner.by} ${owner.name}`}</Fact>
       <Fact name={t("column.ports")}>
         {service.ports.map((port, index) => portText(port, service.targetPorts?.[index])).join(", ")}
       </Fact>
@@ -103,11 +147,11 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
       <Fact name={t("column.endpoints")} kind="number">
         {words.number(service.endpointsReady)}
       </Fact>
-      <Fact name="externalTrafficPolicy">{service.externalTrafficPolicy}</Fact>
+      <Fact name={t("column.policy")}>{service.externalTrafficPolicy}</Fact>
       <Fact name={t("column.age")} kind="number">
         <Age at={service.createdAt} />
       </Fact>
-    </dl>
+    </>
   );
 }
 

@@ -21,7 +21,7 @@ export function ServiceEvents({ events }: { events: readonly ServiceEvent[] }) {
       section="events"
       caption={t("events.title")}
       rows={grouped(latestFirst, ({ type, reason }) => `${type} ${reason}`)}
-      empty={<p class="muted">{t("events.none")}</p>}
+      isFolded
       columns={[
         column.number(t("column.age"), 8, ([{ at }]) => <Age at={at} />),
         column.text(t("column.why"), 14, ([{ type, reason }]) => (

@@ -9,7 +9,7 @@ import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty, Lines } from "./parts/blocks.tsx";
-import { Age, Mark } from "./parts/inline.tsx";
+import { Age, Mark, Sentence } from "./parts/inline.tsx";
 import { choice, ListToolbar } from "./parts/list_toolbar.tsx";
 import { type Column, Table } from "./parts/table.tsx";
 import { poolPath, servicePath, serviceQueryDefault, servicesPath } from "./paths.ts";
@@ -42,7 +42,7 @@ function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePa
   return (
     <nav class="switch" aria-label={t("services.filter")}>
       {serviceStates
-        .filter((state) => !counts || counts[state] !== undefined || state === query.state)
+        .filter((state) => !counts || counts[state] || state === "all" || state === query.state)
         .map((state) =>
           choice(regionId, urlOf(state), state === query.state, [
             t(`services.state.${state}`),
@@ -81,12 +81,12 @@ const columns = (): Column[] => [
   { label: t("column.service"), sort: "name" },
   { label: t("column.address"), sort: "address", width: 11 },
   { label: t("column.pool"), sort: "pool", width: 8 },
-  { label: t("column.announcer"), width: 12 },
+  { label: t("column.announcer"), width: 14 },
   { label: t("column.ports"), width: 8 },
-  { label: t("column.endpoints"), width: 5, isNumber: true },
+  { label: t("column.endpoints"), width: 7, isNumber: true },
   { label: t("column.policy"), width: 8 },
   { label: t("column.past"), sort: "availability", width: 9 },
-  { label: t("column.age"), sort: "age", width: 7, isNumber: true },
+  { label: t("column.age"), sort: "age", width: 6, isNumber: true },
 ];
 
 function ServiceTable({ services, days, query }: ServicesProps) {
@@ -183,7 +183,7 @@ function Assigned({ service }: { service: ServiceRow }) {
 function Why({ text, columns: span }: { text: string; columns: number }) {
   return (
     <td colspan={span} class="why clip" title={text} data-label={t("column.why")}>
-      {text}
+      <Sentence text={text} />
     </td>
   );
 }

@@ -56,7 +56,7 @@ export function SessionDetails({ session }: { session: BgpSessionRow }) {
   );
 }
 
-export function timersText({ holdTimeMs, keepaliveTimeMs }: BgpSessionRow): string {
+function timersText({ holdTimeMs, keepaliveTimeMs }: BgpSessionRow): string {
   return [holdTimeMs, keepaliveTimeMs].map((ms) => (ms === undefined ? "–" : ms / 1_000)).join(" / ");
 }
 

@@ -7,9 +7,9 @@ import { Bfd } from "./bfd.tsx";
 import { Folded } from "./parts/folded.tsx";
 import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, type ListColumn, ListTable } from "./parts/table.tsx";
-import { peerPath } from "./paths.ts";
+import { peerPath, speakerPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
-import { FamilyCounts, timersText } from "./session_details.tsx";
+import { FamilyCounts } from "./session_details.tsx";
 
 const shownMax = 40;
 
@@ -27,7 +27,7 @@ export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] 
       rowAttributes={({ node, peer, state }) => ({ id: `session:${node}:${peer}`, "data-state": state })}
       columns={[
         common.state,
-        column.name(t("column.node"), 10, ({ node }) => node),
+        column.name(t("column.node"), 10, ({ node }) => node, speakerPath),
         column.text(t("bgp.peer"), 14, (session) => (
           <>
             <div class="clip" title={session.peer}>
@@ -48,8 +48,6 @@ export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] 
         )),
         common.since,
         common.prefixes,
-        column.number(t("bgp.timers"), 10, timersText),
-        column.number(t("bgp.flaps"), 5, ({ flaps }) => words.number(flaps)),
         common.bfd,
         common.lastError,
       ]}
@@ -67,8 +65,8 @@ type CommonColumn = "state" | "since" | "prefixes" | "bfd" | "lastError";
 export function sessionColumns(): Record<CommonColumn, ListColumn<BgpSessionRow>> {
   return {
     state: column.state(t("column.state"), 9, (row) => <Mark {...sessionMark(row)} />),
-    since: column.number(t("column.since"), 7, (row) => <Age at={stateSince(row)} />),
-    prefixes: column.number(t("bgp.prefixes"), 9, (row) =>
+    since: column.number(t("column.since"), 8, (row) => <Age at={stateSince(row)} />),
+    prefixes: column.number(t("bgp.prefixes"), 10, (row) =>
       row.isUnknown ? (
         "?"
       ) : (
@@ -78,7 +76,7 @@ export function sessionColumns(): Record<CommonColumn, ListColumn<BgpSessionRow>
         </>
       ),
     ),
-    bfd: column.text(t("bgp.bfd"), 10, (row) => <Bfd session={row} />),
+    bfd: column.text(t("bgp.bfd"), 8, (row) => <Bfd session={row} />),
     lastError: column.long(t("bgp.lastError"), "rest", (row) => <ErrorAgo session={row} />),
   };
 }

@@ -3,7 +3,7 @@
 import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
 import { MarkLine, Section } from "./parts/blocks.tsx";
-import { Age, Mark, ServiceLink, type Tone } from "./parts/inline.tsx";
+import { Age, Mark, Sentence, ServiceLink, type Tone } from "./parts/inline.tsx";
 import { column, type ListColumn, ListTable, type ListTableProps } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
@@ -26,7 +26,7 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
   ];
   return (
     <div {...region("shadow", "/shadow", ["services"])} class="stack">
-      <p class="muted lead">{t("shadow.hint")}</p>
+      <p class="help">{t("shadow.hint")}</p>
       {comparedAt === undefined ? (
         <MarkLine kind="calm" tone="idle" word={t("shadow.waiting")} />
       ) : (
@@ -75,7 +75,7 @@ function Differences<Row extends ShadowChoice | ShadowElection>({ columns, ...ta
       columns={[
         column.header(t("column.service"), 15, ({ service }) => <ServiceLink service={service} />),
         ...columns,
-        column.long(t("column.why"), "rest", ({ why }) => why && words.reason(why)),
+        column.long(t("column.why"), "rest", ({ why }) => why && <Sentence text={words.reason(why)} />),
         column.number(t("column.age"), 6, ({ since }) => <Age at={since} />),
       ]}
     />

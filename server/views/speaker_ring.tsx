@@ -2,7 +2,7 @@
 
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
 import type { ReportedSpeaker } from "#core/report/mod.ts";
-import { Fact, Notice, Section } from "./parts/blocks.tsx";
+import { Fact, Section } from "./parts/blocks.tsx";
 import { Age, Mark, plainLink, SpeakerLink, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { speakerPath } from "./paths.ts";
@@ -10,39 +10,37 @@ import { t, words } from "./reader.ts";
 
 /** The speaker's part in the ring: its watchers, the nodes it watches, and the failures it found. */
 export function SpeakerRing({ speaker: { ring } }: { speaker: ReportedSpeaker }) {
+  if (!ring) return null;
   return (
-    <Section name="ring" title={t("speaker.ring")}>
-      {ring === undefined ? (
-        <p class="muted">{t("speaker.ringNone")}</p>
-      ) : (
-        <>
-          {ring.isBlocked ? (
-            <p class="lead">
-              <Mark tone="warning" word={t("severity.warning")} />{" "}
-              {t("speaker.ringBlocked", { port: String(ring.port) })}
-            </p>
-          ) : null}
-          <dl class="facts">
-            <Fact name={t("speaker.watchers")} isWide>
-              <Nodes names={ring.watchers} />
-            </Fact>
-            <Fact name={t("speaker.targets")} isWide>
-              <Nodes names={ring.targets} />
-            </Fact>
-            <Fact name={t("speaker.awareness")} kind="number">
-              {ring.awareness === 0 ? t("speaker.awarenessNone") : words.number(ring.awareness)}
-            </Fact>
-            <Fact name={t("speaker.accusations")} kind="number">
-              {words.number(ring.accusations)}
-            </Fact>
-            <Fact name={t("speaker.vetoes")} kind="number">
-              {words.number(ring.vetoes)}
-            </Fact>
-          </dl>
-          <h3 class="more">{t("speaker.failures")}</h3>
-          <RecentFailures ring={ring} />
-        </>
-      )}
+    <Section name="ring" title={t("speaker.ring")} isFolded>
+      {ring.isBlocked && <p>{t("speaker.ringBlocked", { port: String(ring.port) })}</p>}
+      <dl class="facts">
+        <Fact name={t("speaker.watchers")} isWide>
+          <Nodes names={ring.watchers} />
+        </Fact>
+        <Fact name={t("speaker.targets")} isWide>
+          <Nodes names={ring.targets} />
+        </Fact>
+        {(["awareness", "accusations", "vetoes"] as const).map((name) => (
+          <Fact name={t(`speaker.${name}`)} kind="number">
+            {words.number(ring[name])}
+          </Fact>
+        ))}
+      </dl>
+      <ListTable<RingSummary["verdicts"][number]>
+        caption={t("speaker.failures")}
+        rows={ring.verdicts}
+        columns={[
+          column.header(t("speaker.failures"), 15, ({ node }) => <SpeakerLink node={node} />),
+          column.number(t("speaker.silentFor"), 12, ({ silentMs }) =>
+            silentMs === undefined ? "–" : t("speaker.ms", { ms: Math.round(silentMs) }),
+          ),
+          column.long(t("speaker.accusers"), "rest", ({ accusers, hasWitness }) =>
+            [...accusers, ...(hasWitness ? [t("speaker.witness")] : [])].join(", "),
+          ),
+          column.number(t("column.age"), 8, ({ at }) => <Age at={at} />),
+        ]}
+      />
     </Section>
   );
 }
@@ -50,28 +48,6 @@ export function SpeakerRing({ speaker: { ring } }: { speaker: ReportedSpeaker })
 function Nodes({ names }: { names: readonly string[] }) {
   if (names.length === 0) return <>{t("speaker.nobody")}</>;
   return <>{names.map((node, index) => [index > 0 && ", ", <SpeakerLink node={node} />])}</>;
-}
-
-function RecentFailures({ ring }: { ring: RingSummary }) {
-  if (ring.verdicts.length === 0) return <p class="muted">{t("speaker.failuresNone")}</p>;
-  return (
-    <ul class="attention">
-      {ring.verdicts.map(({ at, node, silentMs, accusers, hasWitness }) => (
-        <Notice tone="info" since={at}>
-          <strong>{t("speaker.failure", { node })}</strong>
-          <p>
-            {silentMs !== undefined &&
-              t("speaker.failureHow", {
-                silent: Math.round(silentMs),
-                accusers: accusers.join(", ") || t("speaker.nobody"),
-              })}
-            {silentMs !== undefined && hasWitness && " · "}
-            {hasWitness && t("speaker.witness")}
-          </p>
-        </Notice>
-      ))}
-    </ul>
-  );
 }
 
 const tones: Record<SpeakerMember["state"], Tone> = { alive: "good", dead: "critical", left: "idle" };
@@ -91,7 +67,7 @@ export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: Report
       shownMax={shownMax}
       more={(count) => plainLink(`/api/v1${speakerPath(node)}`, t("nodes.more", { count }))}
       rowAttributes={(member) => ({ id: `member:${member.node}` })}
-      empty={<p class="muted">{t("speaker.noOthers")}</p>}
+      isFolded
       columns={[
         column.state(t("column.state"), 9, ({ state }) => (
           <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
@@ -99,7 +75,7 @@ export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: Report
         column.header(t("column.node"), "rest", (member) => <SpeakerLink node={member.node} />),
         column.address(t("speakers.address"), 14, ({ address }) => address),
         column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
-        column.number(t("column.since"), 7, ({ since }) => <Age at={since} />),
+        column.number(t("column.since"), 9, ({ since }) => <Age at={since} />),
         // For a live member this is the heartbeat that made it alive, which can be long ago.
         column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
           state === "alive" ? "–" : <Age at={lastHeardAt} />,

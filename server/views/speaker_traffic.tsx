@@ -4,7 +4,7 @@ import type { AddressTraffic, SpeakerInterface } from "#core/cluster/mod.ts";
 import type { ReportedSpeaker } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/messages/mod.ts";
 import { MarkLine } from "./parts/blocks.tsx";
-import { Mark } from "./parts/inline.tsx";
+import { Mark, Sentence } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
@@ -16,7 +16,7 @@ interface Props {
 export function DrainedConnections({ speaker }: Props) {
   const { isDraining, stillReceives, connections, keepConnectionsMs } = speaker;
   if (stillReceives) {
-    const text = `${words.reason(stillReceives)}.`;
+    const text = <Sentence text={words.reason(stillReceives)} />;
     return <MarkLine kind="calm" tone="warning" word={t("speaker.notDrained")} text={text} />;
   }
   if (connections !== undefined) {
@@ -25,9 +25,9 @@ export function DrainedConnections({ speaker }: Props) {
     return <MarkLine kind="calm" tone={connections === 0 ? "good" : "warning"} word={word} />;
   }
   if (isDraining) return null;
-  if (speaker.isInSafeMode) return <p class="muted">{t("speaker.drainInSafeMode")}</p>;
+  if (speaker.isInSafeMode) return <p>{t("speaker.drainInSafeMode")}</p>;
   return (
-    <p class="muted">
+    <p>
       {keepConnectionsMs
         ? t("speaker.drainKeeps", { duration: words.duration(keepConnectionsMs) })
         : t("speaker.drainCuts")}
@@ -42,11 +42,12 @@ export function SpeakerTraffic({ speaker: { traffic = [] } }: Props) {
   return (
     <ListTable<AddressTraffic>
       section="traffic"
+      isFolded
       caption={t("speaker.traffic")}
       rows={traffic}
       rowAttributes={({ address }) => ({ id: `traffic:${address}` })}
       columns={[
-        column.addressHeader(t("speakers.address"), "rest", ({ address }) => address),
+        column.addressHeader(t("column.address"), "rest", ({ address }) => address),
         ...columns.map((name) =>
           column.number<AddressTraffic>(t(`speaker.traffic.${name}`), 12, (row) => words.number(row[name])),
         ),
@@ -63,7 +64,7 @@ export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: Report
       caption={t("speaker.interfaces")}
       rows={interfaces}
       rowAttributes={({ name }) => ({ id: `interface:${name}` })}
-      empty={<p class="muted">{t("speaker.interfacesNone")}</p>}
+      isFolded
       columns={[
         column.state(t("column.state"), 15, (one) => (
           <Mark tone={one.isUsable ? "good" : "idle"} word={stateText(one)} />

@@ -4,10 +4,10 @@ import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { region } from "./hx.ts";
 import { Empty, MarkLine, Section } from "./parts/blocks.tsx";
-import { Age, Mark, QuotedLine, SpeakerLink } from "./parts/inline.tsx";
+import { Age, Mark, QuotedLine, Sentence } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { column, ListTable } from "./parts/table.tsx";
-import { type ListQuery, listPath } from "./paths.ts";
+import { type ListQuery, listPath, speakerPath } from "./paths.ts";
 import { ownNamespace, t, words } from "./reader.ts";
 
 interface SpeakersProps {
@@ -19,7 +19,6 @@ interface SpeakersProps {
 export function SpeakersRegion({ speakers, membership, query }: SpeakersProps) {
   return (
     <div {...region("speakers", listPath("/speakers", query), ["speakers"])} class="stack">
-      {membership === undefined || speakers.total === 0 ? null : <Membership summary={membership} />}
       <ListToolbar
         list="speakers"
         urlOf={(page) => listPath("/speakers", { ...query, page })}
@@ -35,6 +34,7 @@ export function SpeakersRegion({ speakers, membership, query }: SpeakersProps) {
       ) : (
         <SpeakerTable speakers={speakers.rows} />
       )}
+      {membership && speakers.total > 0 && <Membership summary={membership} />}
     </div>
   );
 }
@@ -47,28 +47,19 @@ function SpeakerTable({ speakers }: { speakers: SpeakerRow[] }) {
       rowAttributes={({ node }) => ({ id: `speaker:${node}` })}
       columns={[
         column.state(t("column.state"), "rest", (row) => <SpeakerState speaker={row} />),
-        column.header(t("column.node"), 12, ({ node, isDraining, stillReceives }) => (
-          <>
-            <SpeakerLink node={node} />
-            {isDraining ? (
-              <div>
-                <span class="tag">{t(stillReceives ? "speakers.stillReceives" : "speakers.draining")}</span>
-              </div>
-            ) : null}
-          </>
-        )),
+        column.name(t("column.node"), 12, ({ node }) => node, speakerPath),
         column.custom(t("speakers.pod"), 12, ({ pod }) => (
           <td class="clip" title={pod} data-label={t("speakers.pod")}>
             {pod}
           </td>
         )),
         column.address(t("speakers.address"), 12, ({ address }) => address),
-        column.number(t("nav.layer2"), 7, (row) => reported(row, row.announcedLayer2)),
-        column.number(t("nav.bgp"), 6, (row) => reported(row, row.announcedBgp)),
-        column.number(t("speakers.sessions"), 8, (row) => reported(row, row.sessionsUp, row.sessionsTotal)),
+        column.number(t("speakers.layer2"), 8, (row) => reported(row, row.announcedLayer2)),
+        column.number(t("speakers.routes"), 7, (row) => reported(row, row.announcedBgp)),
+        column.number(t("speakers.sessions"), 9, (row) => reported(row, row.sessionsUp, row.sessionsTotal)),
         column.number(t("speakers.members"), 9, (row) => <Members speaker={row} />),
-        column.text(t("speakers.version"), 8, ({ version }) => version ?? "–"),
-        column.number(t("speakers.uptime"), 8, (row) => <Age at={row.startedAt} />),
+        column.text(t("speakers.version"), 6, ({ version }) => version ?? "–"),
+        column.number(t("speakers.uptime"), 7, (row) => <Age at={row.startedAt} />),
       ]}
     />
   );
@@ -88,16 +79,22 @@ function Members({ speaker }: { speaker: SpeakerRow }) {
 
 /** Whether the speaker answers, or since when it does not and why. */
 export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
-  if (speaker.isOff) return <span class="muted">{t("speakers.off")}</span>;
-  if (speaker.isUnread) return <span class="muted">{t("speakers.unread")}</span>;
+  if (speaker.isOff) return <Mark tone="idle" word={t("speakers.off")} />;
+  if (speaker.isUnread) return <Mark tone="idle" word={t("speakers.unread")} />;
   if (speaker.answers) {
     return (
       <>
-        <Mark tone="good" word={t("speakers.answers")} />
+        {!speaker.failsCheck && !speaker.networkFault && <Mark tone="good" word={t("speakers.answers")} />}
+        {speaker.isDraining && (
+          <MarkLine
+            tone="info"
+            word={t(speaker.stillReceives ? "speakers.stillReceives" : "speakers.draining")}
+          />
+        )}
         {speaker.cachedSince === undefined ? null : (
           <MarkLine tone="warning" word={t("speakers.cached")} text={<Age at={speaker.cachedSince} />} />
         )}
-        {speaker.recordOnly ? <p class="muted">{t("speakers.recordOnly")}</p> : null}
+        {speaker.recordOnly ? <MarkLine tone="warning" word={t("speakers.recordOnly")} /> : null}
         {speaker.failsCheck ? <MarkLine tone="critical" word={t("speaker.failsCheck")} /> : null}
         {speaker.networkFault && (
           <MarkLine
@@ -129,7 +126,7 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
 export function Membership({ summary }: { summary: MembershipSummary }) {
   const { extras, ringBlocked, takeover, unread } = summary;
   const [first] = ringBlocked;
-  const well = (text: string) => <MarkLine tone="good" word={`${t("membership.well")}:`} text={text} />;
+  const well = (text: string) => <MarkLine tone="good" word={text} />;
   const unwell = (tone: "warning" | "info", nodes: readonly string[], text: string) => [
     <MarkLine tone={tone} word={`${t(`severity.${tone}`)}:`} text={text} />,
     <p class="muted">{nodes.join(", ")}</p>,
@@ -137,7 +134,7 @@ export function Membership({ summary }: { summary: MembershipSummary }) {
   const blocked = ringBlocked.map(({ node }) => node);
   return (
     <Section name="membership" title={t("membership.title")}>
-      <div class="calm">
+      <div class="calm remarks">
         {first
           ? unwell(
               "warning",
@@ -155,7 +152,7 @@ export function Membership({ summary }: { summary: MembershipSummary }) {
                 seconds: takeover.delayMs / 1_000,
               })}
             />{" "}
-            {words.reason(takeover.why)}.
+            <Sentence text={words.reason(takeover.why)} />
           </p>
         )}
         {extras.inForce

@@ -82,7 +82,7 @@ export function LeadershipLine({ leadership }: { leadership: LeadershipView }) {
   const notice = noticeOf(leadership);
   if (!notice) return null;
   return (
-    <p class="muted" id="leadership-line">
+    <p class="trouble" id="leadership-line">
       {t(notice.sentence, { self })}
       {problem === undefined ? null : <> {problem}</>}
     </p>

@@ -13,8 +13,9 @@ export const announcementsTexts = {
     "node {node} has the label node.kubernetes.io/exclude-from-external-load-balancers",
   "announce.node-network-unavailable": "node {node} has the condition NetworkUnavailable",
   "announce.speaker-absent": "no live speaker on node {node}",
-  "announce.won": "node {node} comes first of {count} in the order of sha256(node#address)",
-  "announce.lost": "node {winner} comes before node {node} in the order of sha256(node#address)",
+  "announce.won":
+    "each address has a fixed order of nodes, and node {node} comes first of the {count} that can announce this one",
+  "announce.lost": "node {winner} comes before node {node} in this address's fixed order of nodes",
   "announce.won-preference":
     "node {node} has the highest weight of {count} nodes ({weight}, preferredNodeSelectors)",
   "announce.won-incumbent":
@@ -24,7 +25,7 @@ export const announcementsTexts = {
   "announce.won-spread":
     "the addresses are spread over {count} nodes, and this one goes to node {node} (metallb.io/spread: bounded)",
   "announce.last-resort":
-    "no candidate ({count}) is without a problem; node {node} comes first of them, so that the address stays announced",
+    "every node that could announce the address has a problem, so node {node}, the first of {count}, announces it anyway",
   "announce.lost-preference":
     "node {node} has weight {ours} and node {winner} has {theirs} (preferredNodeSelectors)",
   "announce.not-answering": "the speaker on node {node} fails its self-check; other nodes come first",

@@ -7,6 +7,7 @@ export const boxStates = [
   "silent",
   "failing",
   "waiting",
+  "losing",
   "partial",
   "drained",
   "starting",

@@ -11,6 +11,7 @@ import {
   instant,
   interfaceSchema,
   memberSchema,
+  protocol,
   reasonSchema,
   ringSchema,
   speakerFactsSchema,
@@ -123,6 +124,19 @@ export const speakerDetailSchema = v.object({
   report: about(
     "The source of the following fields. `last`: the report from the time `lastSeen`. With `none`, they are empty and say nothing",
     v.picklist(["current", "last", "none"]),
+  ),
+  announced: v.optional(
+    about(
+      "The first 20 of its layer 2 addresses, and the first 20 of its routes",
+      v.array(
+        v.object({
+          address: about("An address or a prefix", text),
+          protocol,
+          services: texts,
+          since: instant,
+        }),
+      ),
+    ),
   ),
   isInSafeMode: v.optional(flag),
   interfaces: v.array(interfaceSchema),

@@ -14,8 +14,9 @@ export const announcementsKo = {
     "{node} 노드에 node.kubernetes.io/exclude-from-external-load-balancers 레이블이 있습니다",
   "announce.node-network-unavailable": "{node} 노드가 NetworkUnavailable 상태입니다",
   "announce.speaker-absent": "{node} 노드에 정상인 스피커가 없습니다",
-  "announce.won": "sha256(노드#주소) 순서에서 {node} 노드가 후보 {count}개 중 첫 번째입니다",
-  "announce.lost": "sha256(노드#주소) 순서에서 {winner} 노드가 {node} 노드보다 앞섭니다",
+  "announce.won":
+    "주소마다 노드의 순서가 정해져 있고, 이 주소를 광고할 수 있는 노드 {count}개 중 {node} 노드가 첫 번째입니다",
+  "announce.lost": "이 주소에 정해진 노드 순서에서 {winner} 노드가 {node} 노드보다 앞섭니다",
   "announce.won-preference":
     "{node} 노드의 가중치가 후보 {count}개 중 가장 높습니다({weight}, preferredNodeSelectors)",
   "announce.won-incumbent":

@@ -5,7 +5,7 @@ import { compareNames } from "#core/cluster/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { pageSizeDefault, poolPath, poolsPath, servicePath, servicesPath } from "../../views/paths.ts";
-import { PoolButtons, PoolRegion } from "../../views/pool.tsx";
+import { PoolRegion } from "../../views/pool.tsx";
 import { sortPools } from "../../views/pool_order.ts";
 import { PoolsButtons, PoolsRegion } from "../../views/pools.tsx";
 import { t } from "../../views/reader.ts";
@@ -13,8 +13,8 @@ import { ServiceRegion } from "../../views/service.tsx";
 import { ServicesRegion } from "../../views/services.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { listSchema, parseQuery, poolSchema, serviceSchema } from "../query.ts";
-import { detailOf, showGone, showList, showRegion } from "../show.tsx";
-import { dayMs, latest, pastOf } from "./past.tsx";
+import { detailOf, problemsAbout, showGone, showList, showRegion } from "../show.tsx";
+import { dayMs, latest } from "./past.tsx";
 
 export const addressPages = new Hono<ConsoleEnv>();
 
@@ -39,8 +39,8 @@ addressPages.get("/pools/:name", (c) => {
     });
   const requested = parseQuery(listSchema, c.req.query()).page;
   const { page } = pageOf(pool.holders, { page: requested, pageSize: pageSizeDefault });
-  const buttons = <PoolButtons name={name} />;
-  return showRegion(c, <PoolRegion pool={pool} page={page} />, { ...view, buttons });
+  const props = { pool, page, problems: problemsAbout(port, "IPAddressPool", name) };
+  return showRegion(c, <PoolRegion {...props} />, { ...view, heading: null });
 });
 
 addressPages.get("/services", (c) => {
@@ -78,10 +78,11 @@ addressPages.get("/services/:namespace/:name", async (c) => {
   const subject = { is: "service", name: `${namespace}/${name}` } as const;
   const props = {
     service,
-    past: pastOf(port, [1, 7, 30], subject.name),
+    availability: port.availability({ service: subject.name, since: port.now() - dayMs }),
+    hasAskedCheck: c.req.query("done") === "probe",
     history: latest(port, { subject }),
     pools: c.var.features.actions.poolsFor(namespace, name).sort(compareNames),
     nodes: port.speakers().map(({ node }) => node),
   };
-  return showRegion(c, <ServiceRegion {...props} />, view);
+  return showRegion(c, <ServiceRegion {...props} />, { ...view, heading: null });
 });

@@ -8,6 +8,7 @@ import { NewObject } from "../../views/actions/object_list.tsx";
 import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
 import { Layer2Region } from "../../views/layer2.tsx";
 import {
+  historyPath,
   type ListQuery,
   listPath,
   pageSizeDefault,
@@ -15,17 +16,15 @@ import {
   routesPath,
   speakerPath,
 } from "../../views/paths.ts";
-import { PeerButtons, PeerRegion } from "../../views/peer.tsx";
+import { PeerRegion } from "../../views/peer.tsx";
 import { t } from "../../views/reader.ts";
 import { SpeakerRegion } from "../../views/speaker.tsx";
 import { SpeakersRegion } from "../../views/speakers.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { findRoutes, peerSessions } from "../peer_page.ts";
 import { listSchema, parseQuery, pastSchema, routeSchema } from "../query.ts";
-import { detailOf, showGone, showList, showRegion } from "../show.tsx";
+import { detailOf, problemsAbout, showGone, showList, showRegion } from "../show.tsx";
 import { latest } from "./past.tsx";
-
-const movesOnLayer2 = 50;
 
 export const networkPages = new Hono<ConsoleEnv>();
 
@@ -37,15 +36,13 @@ networkPages.get("/layer2", (c) => {
   const alarms = port
     .overview()
     .problems.filter(({ kind }) => ["address-conflict", "no-announcer", "ring-blocked"].includes(kind));
-  const moves = latest(port, { group: "moved", pageSize: movesOnLayer2 }).filter(
-    (row) => row.protocol !== "bgp",
-  );
-  return showList(
-    c,
-    "layer2",
-    listPath("/layer2", query),
-    <Layer2Region {...{ rows, moves, alarms, query }} />,
-  );
+  return showList(c, "layer2", listPath("/layer2", query), <Layer2Region {...{ rows, alarms, query }} />, {
+    buttons: (
+      <a class="button" href={historyPath({ group: "moved" })}>
+        {t("layer2.moves")}
+      </a>
+    ),
+  });
 });
 
 /** The matrix shows at most 25 nodes by 32 peers. */
@@ -75,11 +72,12 @@ networkPages.get("/bgp/:peer", (c) => {
   const requested = parseQuery(routeSchema, c.req.query());
   const routes = findRoutes(port, { ...requested, peer });
   const query = { ...requested, hours, page: routes.page };
-  const props = { peer, sessions, routes, accepted: port.acceptedRoutes?.(peer), query };
+  const problems = problemsAbout(port, "BGPPeer", peer);
+  const props = { peer, sessions, routes, problems, accepted: port.acceptedRoutes?.(peer), query };
   return showList(c, "bgp", peerPath(peer, query), <PeerRegion {...props} />, {
     ...view,
     apiPath: `/api/v1${routesPath(peer, query)}`,
-    buttons: <PeerButtons peer={peer} />,
+    heading: null,
   });
 });
 
@@ -131,6 +129,6 @@ networkPages.get("/speakers/:node", (c) => {
       command: shell`kubectl -n ${c.var.features.installation.namespace} get pods -l component=speaker -o wide`,
     });
   const history = latest(port, { subject: { is: "node", name: node } });
-  const props = { speaker, history, forecast: port.forecast() };
-  return showRegion(c, <SpeakerRegion {...props} />, view);
+  const props = { speaker, history, problems: problemsAbout(port, "Node", node), forecast: port.forecast() };
+  return showRegion(c, <SpeakerRegion {...props} />, { ...view, heading: null });
 });

@@ -13,9 +13,9 @@ import { Banners, Strip } from "../../views/strip.tsx";
 import type { ConsoleEnv, PageContext } from "../context.ts";
 import { parseQuery, parseWhatIf, searchSchema } from "../query.ts";
 import { isFragment, show, showMissing, showRegion } from "../show.tsx";
-import { latest, pastOf } from "./past.tsx";
+import { dayMs, latest } from "./past.tsx";
 
-const movesOnOverview = 4;
+const entriesOnOverview = 3;
 
 export const overviewPages = new Hono<ConsoleEnv>();
 
@@ -33,8 +33,8 @@ overviewPages.get("/", async (c) => {
     traffic: port.traffic?.(),
     overview: port.overview(),
     forecast: port.forecast(),
-    past: pastOf(port, [1]),
-    moves: latest(port, { group: "announcements", pageSize: movesOnOverview }),
+    availability: port.availability({ since: port.now() - dayMs }),
+    history: latest(port, { group: "announcements", pageSize: entriesOnOverview }),
   };
   return showRegion(c, <OverviewRegion {...props} />, {
     title: t("nav.overview"),
@@ -88,6 +88,7 @@ overviewPages.get("/shadow", (c) => {
   if (!report) return showMissing(c, t("shadow.none"));
   return showRegion(c, <ShadowRegion report={report} />, {
     title: t("nav.shadow"),
+    section: "shadow",
     apiPath: "/api/v1/shadow",
   });
 });

@@ -6,7 +6,7 @@ import type { ConsolePort } from "../../ports.ts";
 import { HistoryRegion } from "../../views/history.tsx";
 import type { Lanes } from "../../views/incident_list.tsx";
 import { IncidentsRegion } from "../../views/incident_list.tsx";
-import { IncidentRegion, type Past } from "../../views/incidents.tsx";
+import { IncidentRegion } from "../../views/incidents.tsx";
 import { historyPath, incidentPath, incidentsPath } from "../../views/paths.ts";
 import { t } from "../../views/reader.ts";
 import type { ConsoleEnv } from "../context.ts";
@@ -18,19 +18,6 @@ export const dayMs = 86_400_000;
 const aroundMs = { edits: 120_000, before: 2_000, after: 15_000 };
 const lanesMax = { incidents: 500, ofKind: 12 };
 const timelineMax = { read: 500, shown: 100 };
-
-/** A bar for each of these numbers of days, and the week's worst incidents. */
-export function pastOf(port: ConsolePort, periods: readonly number[], service?: string): Past {
-  const since = port.now() - 7 * dayMs;
-  return {
-    service,
-    // In a young installation they all begin at its start.
-    bars: periods
-      .map((days) => port.availability({ service, since: port.now() - days * dayMs }))
-      .filter(({ periods: [first] }, index, all) => first?.from !== all[index - 1]?.periods[0]?.from),
-    incidents: port.incidents({ service, since, page: 1, pageSize: 3, isWorstFirst: true }),
-  };
-}
 
 export const pastPages = new Hono<ConsoleEnv>();
 
@@ -115,7 +102,7 @@ pastPages.get("/history", (c) => {
   return showList(c, "history", historyPath(query), <HistoryRegion {...props} />);
 });
 
-const shownMax = 10;
+const shownMax = 6;
 
 /** The last entries of the history. */
 export function latest(port: ConsolePort, query: Partial<HistoryQuery>): HistoryRow[] {

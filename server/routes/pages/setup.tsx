@@ -111,7 +111,7 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     const props = { pool, test: setup.lastTest(pool), routers, problems };
     return await showRegion(c, <TestPage {...props} />, {
       title: t("setup.testTitle", { pool }),
-      section: "pools",
+      section: "setup",
     });
   });
 
@@ -131,7 +131,7 @@ async function showForm(c: PageContext, props: SetupProps, status: 200 | 422): P
   if (c.req.method === "POST") c.header("HX-Replace-Url", setupPath(props.request.protocol));
   return await show(c, <SetupPage {...props} />, {
     title: t("setup.title"),
-    section: "pools",
+    section: "setup",
     status,
     hasInput: true,
   });
@@ -139,5 +139,5 @@ async function showForm(c: PageContext, props: SetupProps, status: 200 | 422): P
 
 async function refuse(c: PageContext, status: 403 | 404 | 422 | 429, sentence: string): Promise<Response> {
   if (c.req.method === "POST") keepPage(c, sentence);
-  return await showMessage(c, status, t("setup.title"), sentence, "pools");
+  return await showMessage(c, status, t("setup.title"), sentence, "setup");
 }

@@ -59,6 +59,37 @@ export function AvailabilityStrip({ availability, isUnchecked, isSmall }: Availa
   );
 }
 
+const legendKinds = ["up", "partly", "ended", "down", "paused", "unknown"] as const;
+type LegendKind = (typeof legendKinds)[number];
+
+interface LegendProps {
+  /** The legend has only what these periods show, and what `also` names. */
+  periods: readonly Period[];
+  also?: readonly LegendKind[];
+  isUnchecked?: boolean;
+}
+
+export function PastLegend({ periods, also = [], isUnchecked }: LegendProps) {
+  const end = periods.at(-1)?.to;
+  const kindOf = ({ state, phase, to }: Period): string =>
+    phase === "starting" ? "paused" : (phase ?? (state === "down" && to !== end ? "ended" : state));
+  const shown = new Set([...periods.map(kindOf), ...also]);
+  return (
+    <ul class="legend" aria-hidden="true">
+      {legendKinds
+        .filter((kind) => shown.has(kind))
+        .map((kind) => (
+          <li>
+            <svg aria-hidden="true" width="10" height={height} data-unchecked={isUnchecked ? "" : undefined}>
+              <rect class={`past-${kind}`} width="10" {...shapes[kind === "ended" ? "down" : kind]} />
+            </svg>
+            {t(`past.legend.${kind}`)}
+          </li>
+        ))}
+    </ul>
+  );
+}
+
 interface StripProps {
   periods: readonly Period[];
   label: string;

@@ -1,7 +1,7 @@
 /** The words and the link of a box on the map. */
 
 import { splitServiceKey } from "#core/ipam/mod.ts";
-import type { MapBox } from "#core/report/mod.ts";
+import type { MapBox, NetworkMap } from "#core/report/mod.ts";
 import type { Tone } from "../parts/inline.tsx";
 import { listPath, peerPath, servicePath, servicesPath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
@@ -19,6 +19,7 @@ const tones: Record<MapBox["state"], Tone> = {
   silent: "critical",
   failing: "critical",
   waiting: "warning",
+  losing: "warning",
   partial: "warning",
   drained: "info",
   starting: "info",
@@ -27,8 +28,8 @@ const tones: Record<MapBox["state"], Tone> = {
   good: "good",
 };
 
-export function boxText(box: MapBox): BoxText {
-  const { name, details, href } = texts[box.kind](box);
+export function boxText(box: MapBox, map: NetworkMap): BoxText {
+  const { name, details, href } = texts[box.kind](box, map);
   const rate = box.bitsPerSecond === undefined ? undefined : words.rate(box.bitsPerSecond);
   return {
     name,
@@ -38,9 +39,12 @@ export function boxText(box: MapBox): BoxText {
   };
 }
 
-type Texts = (box: MapBox) => { name: string; details: (string | false | undefined)[]; href: string };
+type Texts = (
+  box: MapBox,
+  map: NetworkMap,
+) => { name: string; details: (string | false | undefined)[]; href: string };
 
-const faults = ["down", "waiting", "partial", "unchecked", "starting", "paused"] as const;
+const faults = ["down", "waiting", "losing", "partial", "unchecked", "starting", "paused"] as const;
 
 const texts: Record<MapBox["kind"], Texts> = {
   router: ({ is, name, count, state, address, amount = 0, amountDown = 0 }) => ({
@@ -72,13 +76,13 @@ const texts: Record<MapBox["kind"], Texts> = {
     box.podNames === undefined
       ? nodeTexts(box, [t("network.pods", { count: box.amount ?? 0 })])
       : { name: box.podNames.join(", "), details: [box.name], href: speakerPath(box.name) },
-  service: ({ is, name, count, state, address, movedFrom }) => {
+  service: ({ id, is, name, count, state, address, movedFrom }, map) => {
     const fault = faults.find((one) => one === state);
     if (is === "one") {
       const { namespace, name: own } = splitServiceKey(name);
       const moved = movedFrom !== undefined && t("network.movedFrom", { node: movedFrom });
-      const details = [fault && t(`network.service.${fault}`), address, moved];
-      return { name, details, href: servicePath(namespace, own) };
+      const details = [fault && t(`network.service.${fault}`), ...announcersOf(id, map), moved];
+      return { name: address ? `${address} ${name}` : name, details, href: servicePath(namespace, own) };
     }
     const services = t("network.services", { count });
     const pool = is === "group" ? t("network.pool", { name }) : t("network.otherPools");
@@ -89,6 +93,21 @@ const texts: Record<MapBox["kind"], Texts> = {
     };
   },
 };
+
+const nodesNamedMax = 3;
+
+/** Names the nodes from which lines lead to the box, so that nobody has to follow those lines. */
+function announcersOf(id: string, { nodes, lines }: NetworkMap): string[] {
+  return (["layer2", "bgp"] as const).flatMap((kind) => {
+    const from = lines.filter((line) => line.to === id && line.kind === kind).map((line) => line.from);
+    const boxes = nodes.filter((node) => from.includes(node.id));
+    if (boxes.length === 0) return [];
+    // A box that stands for several nodes does not say which of them announce.
+    if (boxes.some(({ is }) => is !== "one") || boxes.length > nodesNamedMax)
+      return t(`network.line.${kind}`);
+    return t(`network.by.${kind}`, { nodes: boxes.map(({ name }) => name).join(", ") });
+  });
+}
 
 function nodeTrouble({ state, hasNetworkFault }: MapBox): string | false {
   if (hasNetworkFault && state !== "down") return t("network.node.networkFault");

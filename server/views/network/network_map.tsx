@@ -5,30 +5,36 @@
  */
 
 import type { MapBox, MapLine, NetworkMap } from "#core/report/mod.ts";
-import { Lines } from "../parts/blocks.tsx";
 import { Mark } from "../parts/inline.tsx";
 import { t } from "../reader.ts";
-import { boxText } from "./box_text.ts";
+import { type BoxText, boxText } from "./box_text.ts";
 
 /** In per cent of the width. */
-const usualColumns = [
-  { name: "networks", left: 0, right: 17 },
-  { name: "nodes", left: 23, right: 42 },
-  { name: "services", left: 51, right: 80 },
-  { name: "pods", left: 88, right: 99.6 },
+const ofCluster = [
+  { name: "networks", left: 0, right: 22 },
+  { name: "nodes", left: 27, right: 50 },
+  { name: "services", left: 58, right: 99.4 },
 ] as const;
-const withPodNames = [
+const ofService = [
   { name: "networks", left: 0, right: 17 },
-  { name: "nodes", left: 22, right: 45 },
-  { name: "services", left: 52, right: 73 },
-  { name: "pods", left: 79, right: 99.6 },
+  { name: "nodes", left: 22, right: 42 },
+  { name: "services", left: 47, right: 73 },
+  { name: "pods", left: 78, right: 99.6 },
 ] as const;
 /** In pixels. */
 const top = 24;
-const sizes = { narrowestMap: 900, line: 17, boxAround: 20, boxBeside: 36, nameLetter: 8, detailLetter: 6.6 };
+const sizes = {
+  narrowestMap: 780,
+  line: 17,
+  boxAround: 15,
+  boxBeside: 34,
+  nameLetter: 8.2,
+  detailLetter: 6.6,
+};
 
 interface Place {
   box: MapBox;
+  text: BoxText;
   left: number;
   right: number;
   middle: number;
@@ -64,8 +70,7 @@ function byAnnouncer(map: NetworkMap): NetworkMap {
 }
 
 /** High enough for its whole text on the narrowest screen that shows the picture. */
-function pitchOf(box: MapBox, percent: number): number {
-  const { name, details } = boxText(box);
+function pitchOf({ name, details }: BoxText, percent: number): number {
   const room = (sizes.narrowestMap * percent) / 100 - sizes.boxBeside;
   const lines = (text: string, letter: number): number =>
     Math.max(1, Math.ceil((Bun.stringWidth(text) * letter) / room));
@@ -77,11 +82,11 @@ function pitchOf(box: MapBox, percent: number): number {
 
 export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
   const map = byAnnouncer(withPodBoxes(reported));
-  const columns = (map.pods.some(({ podNames }) => podNames) ? withPodNames : usualColumns).map((column) => {
-    const boxes = map[column.name].map((box) => ({
-      box,
-      pitch: pitchOf(box, column.right - column.left),
-    }));
+  const columns = (map.pods.length > 0 ? ofService : ofCluster).map((column) => {
+    const boxes = map[column.name].map((box) => {
+      const text = boxText(box, map);
+      return { box, text, pitch: pitchOf(text, column.right - column.left) };
+    });
     return { ...column, boxes, used: boxes.reduce((sum, { pitch }) => sum + pitch, 0) };
   });
   const height = top + Math.max(...columns.map(({ used }) => used));
@@ -89,8 +94,8 @@ export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
   for (const { boxes, used, left, right } of columns) {
     const gap = (height - top - used) / boxes.length;
     let y = top;
-    for (const { box, pitch } of boxes) {
-      places.set(box.id, { box, left, right, pitch, middle: Math.round(y + (gap + pitch) / 2) });
+    for (const { box, text, pitch } of boxes) {
+      places.set(box.id, { box, text, left, right, pitch, middle: Math.round(y + (gap + pitch) / 2) });
       y += gap + pitch;
     }
   }
@@ -108,7 +113,7 @@ export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
             {t(`network.column.${name}`)}
           </text>
         ))}
-        {Array.from(places.values(), ({ box, left, right, middle, pitch }) => (
+        {Array.from(places.values(), ({ box, text, left, right, middle, pitch }) => (
           <g id={`map:${box.id}`}>
             <svg aria-hidden="true" viewBox={`0 0 100 ${height}`} preserveAspectRatio="none">
               {linesOf.get(box.id)?.map((line, _, all) => (
@@ -122,7 +127,7 @@ export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
               height={pitch}
             >
               <div class="box-place">
-                <Box box={box} />
+                <Box box={box} text={text} />
               </div>
             </foreignObject>
           </g>
@@ -131,14 +136,13 @@ export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
       <Legend map={map} />
       <details id="network-text">
         <summary>{t("network.asText")}</summary>
-        <MapText map={map} />
+        <MapText map={map} places={places} />
       </details>
     </div>
   );
 }
 
-function Box({ box }: { box: MapBox }) {
-  const { name, details, tone, href } = boxText(box);
+function Box({ box, text: { name, details, tone, href } }: Pick<Place, "box" | "text">) {
   return (
     <a class="box" href={href} data-tone={tone} data-is={box.is} title={[name, ...details].join(" · ")}>
       <Mark tone={tone} word={<bdi>{name}</bdi>} />{" "}
@@ -175,7 +179,7 @@ function Line({ line, siblings, places, busiest }: LineProps) {
       data-kind={kind}
       data-state={line.isDown ? "down" : line.isNew ? "new" : bitsPerSecond ? "busy" : undefined}
       d={`M${from.right} ${start}C${bend} ${start} ${bend} ${end} ${to.left} ${end}`}
-      stroke-width={bitsPerSecond ? (2 + 4 * Math.sqrt(bitsPerSecond / busiest)).toFixed(1) : "1.25"}
+      stroke-width={bitsPerSecond ? (1.5 + 2.5 * Math.sqrt(bitsPerSecond / busiest)).toFixed(1) : "1.25"}
     />
   );
 }
@@ -200,7 +204,7 @@ function Legend({ map }: { map: NetworkMap }) {
                 data-kind={kind}
                 data-state={key}
                 d="M0 4h22"
-                stroke-width={key === "busy" ? "5" : "1.5"}
+                stroke-width={key === "busy" ? "4" : "1.5"}
               />
             </svg>
             {t(`network.line.${key}`)}
@@ -210,36 +214,22 @@ function Legend({ map }: { map: NetworkMap }) {
   );
 }
 
-/** Each box with the boxes that its lines lead to. A narrow screen shows only this. */
-function MapText({ map }: { map: NetworkMap }) {
-  const boxes = usualColumns.flatMap(({ name }) => map[name]);
-  const namesOf = (lines: readonly MapLine[]): string =>
-    boxes
-      .filter(({ id }) => lines.some(({ to }) => to === id))
-      .map((box) => (box.is === "group" || box.podNames ? box.name : boxText(box).name))
-      .filter((name, index, all) => all.indexOf(name) === index)
-      .join(", ");
-  const linesOf = Map.groupBy(map.lines, ({ from }) => from);
-  const leadsTo = (id: string): string[] =>
-    Array.from(
-      Map.groupBy(linesOf.get(id) ?? [], ({ kind, isDown }) => (isDown ? "down" : kind)),
-      ([kind, lines]) => `${t(`network.to.${kind}`)} ${namesOf(lines)}`,
-    );
+/** The boxes without lines, the addresses first. A narrow screen shows only this. */
+function MapText({ map, places }: { map: NetworkMap; places: ReadonlyMap<string, Place> }) {
   return (
     <dl>
-      {usualColumns.map(({ name }) =>
-        map[name].length === 0 ? null : (
+      {(["services", "nodes", "networks", "pods"] as const)
+        .filter((name) => map[name].length > 0)
+        .map((name) => (
           <div>
             <dt>{t(`network.column.${name}`)}</dt>
-            {map[name].map((box) => (
+            {map[name].map(({ id }) => (
               <dd>
-                <Box box={box} />
-                <Lines items={leadsTo(box.id)} kind="muted" />
+                <Box {...(places.get(id) as Place)} />
               </dd>
             ))}
           </div>
-        ),
-      )}
+        ))}
     </dl>
   );
 }

@@ -7,7 +7,7 @@ import { ChangeButton } from "../actions/change_button.tsx";
 import { ShareEffects } from "../actions/effects.tsx";
 import { regionLink, swapRegion } from "../hx.ts";
 import { Lines } from "../parts/blocks.tsx";
-import { Mark, ServiceLink, SpeakerLink, type Tone } from "../parts/inline.tsx";
+import { Mark, Sentence, ServiceLink, SpeakerLink, type Tone } from "../parts/inline.tsx";
 import { column, ListTable } from "../parts/table.tsx";
 import { t, words } from "../reader.ts";
 
@@ -68,7 +68,11 @@ export function WhatIfResult({ whatIf }: { whatIf: WhatIf }) {
       <p class="muted">
         {t(`whatIf.hint.${event}`)} {isPartial ? t("effects.partial") : null}
       </p>
-      {event === "drained" && result.cordonLimit ? <p>{words.reason(result.cordonLimit)}.</p> : null}
+      {event === "drained" && result.cordonLimit ? (
+        <p>
+          <Sentence text={words.reason(result.cordonLimit)} />
+        </p>
+      ) : null}
       {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} />}
       {result.losing === 0 ? null : <Losses result={result} />}
       {markedPods.length === 0 ? null : (
@@ -153,7 +157,11 @@ function Moves({ moves, hidden }: { moves: readonly AddressMove[]; hidden: numbe
             to === undefined ? (
               <>
                 <Mark tone="critical" word={t("announcer.nobody")} />
-                {why === undefined ? null : <p class="why">{words.reason(why)}</p>}
+                {why === undefined ? null : (
+                  <p>
+                    <Sentence text={words.reason(why)} />
+                  </p>
+                )}
               </>
             ) : (
               <SpeakerLink node={to} />

@@ -1,8 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
-import type { Instant } from "#core/cluster/mod.ts";
 import { t } from "../reader.ts";
-import { Age, Mark, type Tone } from "./inline.tsx";
+import { Mark, type Tone } from "./inline.tsx";
 
 export interface EmptyProps {
   title: string;
@@ -33,7 +32,7 @@ interface FactProps {
 
 /** A term and its value, in a `dl`. Nothing if there is no value. */
 export function Fact({ name, kind, isWide, children }: FactProps) {
-  if (children === undefined) return null;
+  if (children === undefined || children === false || children === "") return null;
   return (
     <div class={isWide ? "wide" : undefined}>
       <dt>{name}</dt>
@@ -66,27 +65,39 @@ interface SectionProps {
   name: string;
   title: string;
   hint?: string;
-  /** The URL of the whole list, if the section shows a part. */
-  all?: string;
   /** Beside the title. */
   aside?: Child;
+  /** The section shows only its title until the user opens it, or unless it `isOpen` from the start. */
+  isFolded?: boolean;
+  isOpen?: boolean;
   id?: string;
   class?: string;
   children: Child;
 }
 
-export function Section({ name, title, hint, all, aside, children, ...attributes }: SectionProps) {
+export function Section({
+  name,
+  title,
+  hint,
+  aside,
+  isFolded,
+  isOpen,
+  children,
+  ...attributes
+}: SectionProps) {
   const heading = <h2 id={`${name}-title`}>{title}</h2>;
-  const link = all && (
-    <a href={all} aria-label={t("overview.allOf", { title })}>
-      {t("overview.all")}
-    </a>
-  );
+  const content = [hint && <p class="lead">{hint}</p>, children];
+  if (isFolded)
+    return (
+      <details id={name} class="fold" open={isOpen}>
+        <summary>{heading}</summary>
+        <div>{content}</div>
+      </details>
+    );
   return (
     <section {...attributes} aria-labelledby={`${name}-title`}>
-      {aside || link ? <div class="title">{[heading, aside, link]}</div> : heading}
-      {hint && <p class="muted lead">{hint}</p>}
-      {children}
+      {aside ? <div class="title">{[heading, aside]}</div> : heading}
+      {content}
     </section>
   );
 }
@@ -116,26 +127,5 @@ export function MarkLine({ kind, text, ...mark }: { tone: Tone; word: string; te
       <Mark {...mark} />
       {text && [" ", text]}
     </p>
-  );
-}
-
-/** An item of a list with the class `attention`. */
-export function Notice({
-  tone,
-  since,
-  children,
-}: {
-  tone: "critical" | "info";
-  since: Instant;
-  children: Child;
-}) {
-  return (
-    <li data-severity={tone === "critical" ? tone : undefined}>
-      <Mark tone={tone} word={t(`severity.${tone}`)} />
-      <div class="attention-text">{children}</div>
-      <span class="number muted">
-        <Age at={since} />
-      </span>
-    </li>
   );
 }

@@ -5,6 +5,7 @@ import { splitServiceKey } from "#core/ipam/mod.ts";
 import { foreignText } from "../../i18n/foreign_text.ts";
 import { servicePath, speakerPath } from "../paths.ts";
 import { now, t, words } from "../reader.ts";
+import { Prose } from "./prose.tsx";
 
 /** Severity of a state. Each tone has its own shape and colour, and always a word next to it. */
 export type Tone = "good" | "warning" | "critical" | "idle" | "info";
@@ -33,6 +34,11 @@ export function MarkedNotes({ notes = [] }: { notes?: readonly Note[] }) {
       ))}
     </ul>
   );
+}
+
+/** One of our texts as a whole sentence. Reasons and remedies lack the full stop, because a terminal continues them. */
+export function Sentence({ text }: { text: string }) {
+  return <Prose text={/[.!?:]$/.test(text) ? text : `${text}.`} />;
 }
 
 /** Original text of a user, a router or another program. */

@@ -27,6 +27,19 @@ function fillTone(use: PoolCounts): "good" | "warning" | "critical" {
   return percent >= 100 ? "critical" : percent >= nearlyFullPercent ? "warning" : "good";
 }
 
+/** The state of the pool's fullest family. */
+export function PoolState({ pool }: { pool: PoolSummary }) {
+  if (pool.l2Advertisements.length + pool.bgpAdvertisements.length === 0)
+    return <Mark tone="critical" word={t("pools.unadvertised")} />;
+  const [fullest] = familiesOf(pool).sort((a, b) => percentTaken(b) - percentTaken(a));
+  if (!fullest) return <Mark tone="idle" word={t("pools.noAddresses")} />;
+  return fillTone(fullest) === "good" ? (
+    <Mark tone="good" word={t("pools.hasFree")} />
+  ) : (
+    <FillWord use={fullest} />
+  );
+}
+
 /** A bar with its numbers for each family, and a second line for addresses that are held back. */
 export function PoolMeters({ pool }: { pool: PoolSummary }) {
   const families = familiesOf(pool);

@@ -108,6 +108,7 @@ export const column = {
 export interface ListTableProps<Row> extends TableProps {
   /** Makes it a section of this name, with the caption as its title. */
   section?: string;
+  isFolded?: boolean;
   /** Further rows are only counted, by `more`. */
   shownMax?: number;
   more?(count: number): Child;
@@ -127,7 +128,7 @@ export function ListTable<Row>(props: ListTableProps<Row>) {
   const content = [table, count > 0 && <p class="more">{more?.(count) ?? t("policies.more", { count })}</p>];
   if (!section || !table) return <>{content}</>;
   return (
-    <Section name={section} title={caption}>
+    <Section name={section} title={caption} isFolded={props.isFolded}>
       {content}
     </Section>
   );

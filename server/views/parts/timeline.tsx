@@ -1,13 +1,14 @@
 /** @jsxImportSource hono/jsx */
 
-import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
-import { roundedLength } from "../../incident_text.ts";
-import { historyPath, peerPath, poolPath, safeModePath, speakerPath } from "../paths.ts";
+import type { Availability, HistoryRow, HistorySubject } from "#core/report/mod.ts";
+import { availabilityText, periodText, roundedLength, upShare } from "../../incident_text.ts";
+import { AvailabilityStrip, PastLegend } from "../chart/past_strip.tsx";
+import { historyPath, incidentsPath, peerPath, poolPath, safeModePath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { Section } from "./blocks.tsx";
 import { Folded } from "./folded.tsx";
 import { EditDetails } from "./history_edit.tsx";
-import { Ago, Clock, Mark, Quoted, QuotedLine, ServiceLink, type Tone } from "./inline.tsx";
+import { Ago, Clock, Mark, Quoted, QuotedLine, Sentence, ServiceLink, type Tone } from "./inline.tsx";
 
 /** Red is for what is down now. */
 const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
@@ -29,25 +30,59 @@ const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
   "safe-mode-entered": "warning",
 };
 
-/** Events along a line, newest first. */
-export function HistoryList({ rows, hasHeadings }: { rows: readonly HistoryRow[]; hasHeadings?: boolean }) {
-  if (rows.length === 0) return <p class="calm muted">{t("history.none")}</p>;
+interface TimelineProps {
+  rows: readonly HistoryRow[];
+  /** Without a subject, the entries are those of the whole cluster. */
+  subject?: HistorySubject;
+  availability?: Availability;
+  isUnchecked?: boolean;
+}
+
+/** The section with the recent past of a subject: when it was down, and its last entries. */
+export function Timeline({ rows, subject, availability, isUnchecked }: TimelineProps) {
+  if (rows.length === 0 && !availability) return null;
+  const service = subject?.is === "service" ? subject.name : undefined;
+  const links = (
+    <span class="subjects">
+      {availability && <a href={incidentsPath({ service })}>{t("nav.incidents")}</a>}
+      <a href={historyPath(subject?.is === "node" ? { node: subject.name } : { search: service })}>
+        {t("nav.history")}
+      </a>
+    </span>
+  );
+  return (
+    <Section name="timeline" id="timeline" title={t("nav.past")} aside={links}>
+      <div class="timeline">
+        {availability && (
+          <figure>
+            <figcaption>
+              <span>
+                {periodText(availability, words)}: {availabilityText(availability, words)}
+              </span>
+              {service && availability.upMs + availability.partlyMs + availability.downMs > 0 && (
+                <strong class="number">{t("past.share", { share: upShare(availability) })}</strong>
+              )}
+              <PastLegend periods={availability.periods} isUnchecked={isUnchecked} />
+            </figcaption>
+            <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} />
+          </figure>
+        )}
+        {rows.length > 0 && <HistoryList rows={rows} />}
+      </div>
+    </Section>
+  );
+}
+
+/** The entries in the given order. */
+export function HistoryList({ rows }: { rows: readonly HistoryRow[] }) {
+  if (rows.length === 0) return <p class="calm">{t("history.none")}</p>;
   return (
     <ol class="history">
-      {hasHeadings && (
-        <li class="headings" aria-hidden="true">
-          {(["time", "event", "details", "length"] as const).map((column) => (
-            <span>{t(`history.${column}`)}</span>
-          ))}
-        </li>
-      )}
       {rows.map((row) => (
         <li data-tone={tones[row.kind] ?? "idle"}>
           <span class="when number">
             <Clock at={row.at} />
-            <span class="muted">
-              <Ago at={row.at} />
-            </span>
+            <Ago at={row.at} />
           </span>
           <Mark tone={tones[row.kind] ?? "idle"} word={t(`history.kind.${row.kind}`)} />
           <div>
@@ -56,7 +91,7 @@ export function HistoryList({ rows, hasHeadings }: { rows: readonly HistoryRow[]
             {row.edit === undefined ? null : <EditDetails row={row} edit={row.edit} />}
             <Outages row={row} />
           </div>
-          <span class="number muted">{lengthText(row)}</span>
+          <span class="length number muted">{lengthText(row)}</span>
         </li>
       ))}
     </ol>
@@ -76,16 +111,6 @@ function lengthText({ kind, tookMs }: HistoryRow): string | undefined {
   if (tookMs === undefined) return undefined;
   const length = tookMs < 10_000 ? words.elapsed(tookMs) : roundedLength(tookMs, words);
   return t(lengthTexts[kind] ?? "history.took", { length });
-}
-
-/** The last entries about one Service, node or session, on its own page. */
-export function SubjectHistory({ subject, rows }: { subject: HistorySubject; rows: readonly HistoryRow[] }) {
-  const all = subject.is === "node" ? { node: subject.name } : { search: subject.name };
-  return (
-    <Section name="history" title={t("nav.history")} all={historyPath(all)}>
-      <HistoryList hasHeadings rows={rows} />
-    </Section>
-  );
 }
 
 /** Subjects shown per entry. */
@@ -133,9 +158,9 @@ function Subjects({ row }: { row: HistoryRow }) {
 function FromTo({ row: { from, to } }: { row: HistoryRow }) {
   const nobody = t("announcer.nobody");
   // The first announcement has no previous node, and one that returns has the same.
-  if (from === undefined || from === to?.join()) return <span class="muted">{to?.join(", ")}</span>;
+  if (from === undefined || from === to?.join()) return <span>{to?.join(", ")}</span>;
   return (
-    <span class="muted">
+    <span>
       {from} <span aria-hidden="true">→</span>
       <span class="visually-hidden">{t("moves.to")}</span> {to?.join(", ") ?? nobody}
     </span>
@@ -172,8 +197,8 @@ function Cause({ row: { why, text, user, manager } }: { row: HistoryRow }) {
   if ((why ?? text ?? user ?? manager) === undefined) return null;
   return (
     <>
-      <p class="muted">
-        {why === undefined ? null : words.headline(why)}
+      <p>
+        {why && <Sentence text={words.headline(why)} />}
         {text === undefined ? null : <Quoted text={text} />}
         {user === undefined ? null : t("history.by", { user })}
         {manager === undefined || (user !== undefined && manager === "metallb-console")
@@ -196,7 +221,11 @@ function Outages({ row: { outages } }: { row: HistoryRow }) {
             <Clock at={at} /> <Mark tone="warning" word={t(`history.kind.${kind}`)} />{" "}
             {t(kind === "session-down" ? "history.sessions" : "history.services", { count })}{" "}
             <SubjectLinks subjects={subjects} />
-            {why === undefined ? null : <p class="muted">{words.cause(why)}</p>}
+            {why === undefined ? null : (
+              <p>
+                <Sentence text={words.cause(why)} />
+              </p>
+            )}
             <QuotedLine text={text} />
           </li>
         ))}
