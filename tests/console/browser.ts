@@ -130,3 +130,12 @@ export const test = Object.assign(tracked(bunTest), {
   each: (rows: unknown[]) => tracked(bunTest.each(rows)),
   skipIf: (isSkipped: boolean) => tracked(bunTest.skipIf(isSkipped)),
 });
+
+/** A function that gives the page a screen of another width without loading it again. A narrow screen is a phone's. */
+export async function screenChanger(page: Page): Promise<(width: number) => Promise<void>> {
+  const devTools = await page.context().newCDPSession(page);
+  return async (width) => {
+    await devTools.send("Emulation.setTouchEmulationEnabled", { enabled: width < 600 });
+    await page.setViewportSize({ width, height: 800 });
+  };
+}

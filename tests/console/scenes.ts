@@ -15,8 +15,21 @@ import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 export const routerAs = 64501;
 const names = ["shop/web", "shop/api", "edge/ingress", "data/postgres", "edge/dns", "ops/grafana"];
 
-/** Every third Service is announced over BGP, or all but a third if there are many. The token `tenant` has rights in that namespace. */
-export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "" } = {}) {
+/**
+ * Every third Service is announced over BGP, or all but a third if there are many. The token `tenant` has rights in that namespace.
+ * With `hasLongNames`, every name has the 63 characters of a DNS label, and the addresses are IPv6 with all their digits.
+ */
+export async function openScene({
+  nodes: nodeCount = 3,
+  services = 6,
+  tenant = "",
+  hasLongNames = false,
+} = {}) {
+  // Without a hyphen, a browser finds no place to break the name.
+  const named = (name: string): string => (hasLongNames ? `${name}-`.padEnd(63, "longname") : name);
+  const [office, routedPool, tor] = ["office", "public", "tor"].map(named);
+  const lan = hasLongNames ? "2001:db8:aaaa:bbbb::/64" : "10.20.0.0/16";
+  const peerAddress = hasLongNames ? "2001:db8:aaaa:bbbb:cccc:dddd:eeee:1001" : "10.20.0.1";
   const api = await fillCluster({ services: 0, nodes: 0 });
   const { client } = api;
   const own = (name) => ({ name, namespace: ownNamespace });
@@ -26,13 +39,19 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
     create(resources.ipAddressPools, "IPAddressPool", name, { addresses: [range], ...more });
   await client.remove(resources.ipAddressPools, "first", ownNamespace);
   await client.remove(resources.l2Advertisements, "all", ownNamespace);
-  await pool("office", services > 20 ? "10.20.64.0/18" : "10.20.1.240/28", { avoidBuggyIPs: true });
-  await pool("public", services > 200 ? "100.64.0.0/18" : "203.0.113.0/24", { avoidBuggyIPs: true });
-  await create(resources.l2Advertisements, "L2Advertisement", "office", { ipAddressPools: ["office"] });
-  await create(resources.bgpAdvertisements, "BGPAdvertisement", "public", { ipAddressPools: ["public"] });
-  const peer = { myASN: 64512, peerASN: routerAs, peerAddress: "10.20.0.1" };
-  await create(resources.bgpPeers, "BGPPeer", "tor", peer, "v1beta2");
-  const nodes = Array.from({ length: nodeCount }, (_, index) => `edge-${index + 1}`);
+  const [officeRange, routedRange] = hasLongNames
+    ? ["2001:db8:aaaa:bbbb:cccc:dddd:eeee:ff00/120", "2001:db8:ffff:eeee:dddd:cccc:bbbb:aa00/120"]
+    : [
+        services > 20 ? "10.20.64.0/18" : "10.20.1.240/28",
+        services > 200 ? "100.64.0.0/18" : "203.0.113.0/24",
+      ];
+  await pool(office, officeRange, { avoidBuggyIPs: true });
+  await pool(routedPool, routedRange, { avoidBuggyIPs: true });
+  await create(resources.l2Advertisements, "L2Advertisement", office, { ipAddressPools: [office] });
+  await create(resources.bgpAdvertisements, "BGPAdvertisement", routedPool, { ipAddressPools: [routedPool] });
+  const peer = { myASN: 64512, peerASN: routerAs, peerAddress };
+  await create(resources.bgpPeers, "BGPPeer", tor, peer, "v1beta2");
+  const nodes = Array.from({ length: nodeCount }, (_, index) => named(`edge-${index + 1}`));
   for (const [index, name] of nodes.entries()) {
     const labels = nodeCount > 9 ? { "topology.kubernetes.io/zone": `rack-${"abcd"[index % 4]}` } : {};
     await client.create(resources.nodes, { metadata: { name, labels } });
@@ -43,13 +62,20 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
   const { state } = cluster;
   await eventually("the configuration", async () => state.config.pools.length === 2);
   for (let index = 0; index < services; index++) {
-    const [namespace, name] = names[index % names.length].split("/");
+    const [namespace, name] = names[index % names.length].split("/").map(named);
     const isRouted = services > 20 ? index % 5 < 3 : index % 3 === 2;
-    const annotations = { "metallb.io/address-pool": isRouted ? "public" : "office" };
+    const annotations = { "metallb.io/address-pool": isRouted ? routedPool : office };
     const key = index < names.length ? name : `${name}-${index}`;
-    cluster.service(key, { namespace, annotations, creationTimestampMs: Date.now() - 86_400_000 }, []);
+    const family = hasLongNames ? { clusterIPs: [`fd00:96::${index + 1}`] } : {};
+    cluster.service(
+      key,
+      { namespace, annotations, creationTimestampMs: Date.now() - 86_400_000, ...family },
+      [],
+    );
     const endpoints = [index, ...(index % 2 === 0 ? [index + 1] : [])].map((at, replica) => {
-      const address = `10.${244 + replica}.${index >> 8}.${index & 255}`;
+      const address = hasLongNames
+        ? `fd00:244:${replica + 1}::${index + 1}`
+        : `10.${244 + replica}.${index >> 8}.${index & 255}`;
       return { addresses: [address], nodeName: nodes[at % nodeCount], canServe: true };
     });
     const pods = endpoints.map(({ nodeName }, replica) => `${key}-7c9d8b6f54-x2k${replica}q ${nodeName}`);
@@ -79,7 +105,7 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
     }));
     const base = (node) => ({
       ...{ members, startedAt },
-      facts: { ...facts(), interfaces: [{ name: "eth0", connected: ["10.20.0.0/16"] }] },
+      facts: { ...facts(), interfaces: [{ name: "eth0", connected: [lan] }] },
       interfaces: [{ name: "eth0", mac: macOf(node), isUsable: true, addresses: [] }],
     });
     for (const node of living)
@@ -103,16 +129,16 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
           ...{ requests: 12, responses: 12, gratuitous: 5 },
         })),
         routes: routed.map(({ key, address }) => ({
-          prefix: `${address}/32`,
+          prefix: `${address}/${hasLongNames ? 128 : 32}`,
           services: [key],
-          peers: ["tor"],
+          peers: [tor],
           since: 1,
         })),
         proofs: [...own, ...routed].map(({ key, address }) => ({
           ...{ service: key, address, result: "answers", port: 80, since: startedAt, at: Date.now() },
           by: living.find((other) => other !== node) ?? node,
           isOnLink: announcers.has(address),
-          routers: announcers.has(address) ? undefined : [{ peer: "tor", result: "forwards" }],
+          routers: announcers.has(address) ? undefined : [{ peer: tor, result: "forwards" }],
         })),
         sessions: state.config.peers.map(({ peerASN }) => sessionWith(node, peerASN, routed.length)),
         moves: own
@@ -136,7 +162,7 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
   }
 
   function sessionWith(node, peerASN, prefixesSent) {
-    const common = { node, address: "10.20.0.1", peerASN, since: startedAt };
+    const common = { node, peer: tor, address: peerAddress, peerASN, since: startedAt };
     if (peerASN === routerAs) return session({ ...common, prefixesSent });
     const text = `NOTIFICATION sent: OPEN Message Error, Bad Peer AS: the peer says it is AS ${routerAs}; ${peerASN} is expected`;
     const why = reason("bgp.other-as", {
@@ -152,7 +178,7 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
   const served = await serve(opened.app, { hostname: "127.0.0.1", port: 0 });
   const origin = `http://127.0.0.1:${served.port}`;
   return {
-    ...{ api, cluster, state, origin, report },
+    ...{ api, cluster, state, origin, report, nodes },
     login: `${origin}/login?token=${realToken}`,
     fail(node, { isNodeDead = false } = {}) {
       if (isNodeDead) poweredOff.add(node);
@@ -167,7 +193,7 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
       report();
     },
     async setPeerAs(peerASN) {
-      await client.patch(resources.bgpPeers, own("tor"), "merge", { spec: { peerASN } });
+      await client.patch(resources.bgpPeers, own(tor), "merge", { spec: { peerASN } });
       await eventually("the BGPPeer", async () => state.config.peers[0]?.peerASN === peerASN);
       report();
     },
