@@ -14,6 +14,7 @@ import { type KubeObject, resources, systemClock, watchForController } from "#k8
 import { keptLog } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 import { createConsole } from "#server/mod.ts";
+import manifest from "../../package.json" with { type: "json" };
 import { installDefinitions, ownNamespace } from "../integration/controller_support.ts";
 
 export const realToken = "token-of-an-admin";
@@ -171,7 +172,7 @@ export async function openRealConsole(
   const app = createConsole({
     ...consoleOptions(controller),
     ...sharedLogins(context, "metallb-webhook-cert"),
-    version: "0.1.0",
+    version: manifest.version,
   });
   return { app, loop, features, stop: () => ended.abort() };
 }

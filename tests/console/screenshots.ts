@@ -59,7 +59,7 @@ const pages: Record<string, string> = {
   search: "/search?q=1",
   missing: "/pools/nowhere",
 };
-const screens = { wide: { width: 1440, height: 900 }, narrow: { width: 390, height: 844 } };
+const screens = { wide: { width: 1280, height: 800 }, narrow: { width: 390, height: 844 } };
 
 mkdirSync(folder, { recursive: true });
 const browser = await openBrowser();
