@@ -11,6 +11,7 @@ import formsJs from "../public/forms.js" with { type: "text" };
 import iconSvg from "../public/icon.svg" with { type: "text" };
 import layoutCss from "../public/layout.css" with { type: "text" };
 import liveJs from "../public/live.js" with { type: "text" };
+import manualCss from "../public/manual.css" with { type: "text" };
 import mapCss from "../public/map.css" with { type: "text" };
 import resetCss from "../public/reset.css" with { type: "text" };
 import setupCss from "../public/setup.css" with { type: "text" };
@@ -39,6 +40,7 @@ const styles = [
   mapCss,
   formsCss,
   setupCss,
+  manualCss,
 ];
 
 export const assets: ReadonlyMap<string, Asset> = new Map([

@@ -15,6 +15,7 @@ import type { Fault } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
 import { ConsoleLoad } from "./load/console_load.ts";
+import { manualRoutes } from "./manual/routes.tsx";
 import type {
   ActionPort,
   AuthPort,
@@ -128,6 +129,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.route("/", writeRoutes(port, features.actions));
   app.route("/", diagnosticsRoutes(port, diagnostics));
   app.route("/", safeModeRoutes);
+  app.route("/", manualRoutes);
   app.route("/", setupPages(setup));
   for (const pages of [overviewPages, addressPages, networkPages, pastPages]) app.route("/", pages);
   app.notFound((c) => showMissing(c, c.var.words.t("message.notFound", { path: c.req.path })));

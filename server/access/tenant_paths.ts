@@ -1,7 +1,7 @@
 /** Where a user may go who may list Services in some namespaces only. */
 
 const pages =
-  /^\/((services|incidents)(\/.*)?|history|playground|strip|cached|events|preview|apply|search|problems)?$/;
+  /^\/((services|incidents|manual)(\/.*)?|history|playground|strip|cached|events|preview|apply|search|problems)?$/;
 const api = /^\/api\/v1\/((services|history|incidents|outages|availability|forecast)([./]|$)|openapi\.json$)/;
 
 /** The other paths show the whole cluster. */

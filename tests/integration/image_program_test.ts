@@ -9,15 +9,17 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A text of the sandbox's commands, one of its nodes, and one of its API server. */
 const sandboxTexts = ["as if the cable were unplugged", "masqueraded", "may not change once set"];
+const manualPage = join(import.meta.dir, "../../docs/ko/forecast.md");
 
 function sandboxTextsIn(program: string): string[] {
   const bytes = readFileSync(program);
   return sandboxTexts.filter((text) => bytes.includes(text));
 }
 
-test("the image's program has no sandbox, says where to get it, and still checks Services", async () => {
+test("the image's program has the manual but no sandbox, says where to get that, and still checks Services", async () => {
   const program = await compileProgram(directory);
   expect(sandboxTextsIn(program)).toEqual([]);
+  expect(readFileSync(program).includes(readFileSync(manualPage))).toBe(true);
   for (const args of [[], ["--demo"], ["status", "--help"]]) {
     const { exitCode, stderr } = await Bun.$`LC_ALL=C ${program} sandbox ${args}`.nothrow().quiet();
     expect(stderr.toString()).toContain("./run sandbox");

@@ -32,6 +32,8 @@ const buildFlags = [
   ...["--compile", "--minify", "--splitting", "--bytecode", "--format=esm"],
   // The command runs in any directory. A .env there must not choose its cluster, nor a bunfig.toml load code.
   ...["--no-compile-autoload-dotenv", "--no-compile-autoload-bunfig"],
+  // The console serves the manual (server/manual).
+  "--asset=docs",
 ];
 
 export interface CompileOptions {
