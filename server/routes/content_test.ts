@@ -8,21 +8,22 @@ const small = () => makeWorld(smallSize);
 describe("the overview", () => {
   test("begins with the Services that answer, then what needs attention: severity as a word, and a sentence", async () => {
     const text = seen((await page("/")).html);
-    expect(text).toMatch(/Service waits for an address 40 s ago Warning: billing\/queue-3/);
-    expect(text).toContain('pool "first-pool" has no free IPv4 address: 11 of 11 are in use');
-    expect(text).toMatch(/Services down 1 \/ 5 3 answering 1 waiting .* Needs attention/);
+    expect(text).toContain(
+      'Warning: Service waits for an address billing/queue-3 Pool "first-pool" has no free IPv4 address: 11 of 11 are in use. Remedy:',
+    );
+    expect(text).toMatch(/1 of 5 Services is down 1 waiting 3 answering .* Warning: /);
   });
 
   test("shows that a speaker does not answer", async () => {
     const world = makeWorld({ ...smallSize, nodes: 5 });
     const text = seen((await page("/", {}, world)).html);
-    expect(text).toContain("Speaker does not answer 42 s ago Critical: node2 Details connect ECONNREFUSED");
+    expect(text).toContain("Critical: Speaker does not answer node2 connect ECONNREFUSED");
   });
 
   test("of an empty cluster has the next steps", async () => {
     const { html } = await page("/", {}, emptyWorld());
     expect(html).toContain("kind: IPAddressPool");
-    expect(html).not.toContain("Services down");
+    expect(html).not.toContain('id="figures"');
   });
 });
 
@@ -62,10 +63,10 @@ describe("services", () => {
     expect(html).toContain(
       'href="/services?search=dns&amp;state=assigned&amp;sort=age&amp;order=descending&amp;page=3"',
     );
-    expect(html).toContain('href="/services?search=dns&amp;state=pending&amp;sort=age&amp;order=descending"');
+    expect(html).toContain('href="/services?search=dns&amp;state=answers&amp;sort=age&amp;order=descending"');
     expect(html).toContain('href="/services?search=dns&amp;state=assigned&amp;sort=address"');
     expect(html).toMatch(
-      /<th scope="col" class="w7 number" aria-sort="descending"><a href="\/services\?search=dns&amp;state=assigned&amp;sort=age"/,
+      /<th scope="col" class="w6 number" aria-sort="descending"><a href="\/services\?search=dns&amp;state=assigned&amp;sort=age"/,
     );
     expect(html).toContain('<input type="hidden" name="state" value="assigned"/>');
     expect(html).toContain('value="dns"');
@@ -79,10 +80,10 @@ describe("services", () => {
   test("a row has the reason why a Service waits or is not announced", async () => {
     const text = seen((await page("/services")).html);
     expect(text).toContain(
-      'Waiting billing/ queue-3 pool "first-pool" has no free IPv4 address: 11 of 11 are in use',
+      'Waiting billing/ queue-3 Pool "first-pool" has no free IPv4 address: 11 of 11 are in use',
     );
     expect(text).toContain(
-      "Not announced media/ git-5 192.168.1.243 first-pool the Service has no endpoint that is ready",
+      "Not announced media/ git-5 192.168.1.243 first-pool The Service has no endpoint that is ready",
     );
   });
 
@@ -103,12 +104,12 @@ describe("services", () => {
   test("the path view ends at the last step of the decision", async () => {
     const waiting = seen((await page("/services/billing/queue-3")).html);
     expect(waiting).toMatch(
-      /Pool blocked first-pool pool "first-pool" has no free IPv4 address.*Address not reached/,
+      /Pool Blocked first-pool Pool "first-pool" has no free IPv4 address.*Address Not reached/,
     );
-    expect(waiting).not.toContain("Announcer not reached");
+    expect(waiting).not.toContain("Announcing node Not reached");
     const reached = seen((await page("/services/shop/web-1")).html);
     expect(reached).toMatch(
-      /Pool chosen first-pool.*Address chosen 192\.168\.1\.240.*Announcing node .*chosen node1/,
+      /Pool Chosen first-pool.*Address Chosen 192\.168\.1\.240.*Announcing node .*Chosen node1/,
     );
   });
 
@@ -128,7 +129,7 @@ describe("services", () => {
     ];
     const { html } = await page("/services/shop/web-1", {}, world);
     expect(html).toContain('<li data-verdict="chosen"><h3>Nodes</h3>');
-    expect(seen(html)).toContain("Nodes excluded node2 no live speaker on node2");
+    expect(seen(html)).toContain("Nodes Excluded node2 No live speaker on node2");
   });
 });
 
@@ -146,7 +147,7 @@ describe("the address map", () => {
     const world = makeWorld({ ...largeSize, pools: 1, poolSize: 4_096, services: 4_096 });
     const client = await loggedIn(world);
     const html = await (await client.get("/pools/first-pool", fragmentHeaders)).text();
-    expect(html.match(/tabindex="-1"/g)?.length).toBe(world.pools[0]?.holders.length);
+    expect(html.match(/<a [^>]*tabindex="-1"/g)?.length).toBe(world.pools[0]?.holders.length);
     expect(html.length).toBeLessThan(1_000_000);
   });
 
@@ -209,20 +210,18 @@ describe("annotations of pools", () => {
 
   test("a pool with only reserved addresses left is not called full, and shows who can use it", async () => {
     const { html } = await page("/pools", {}, annotated);
-    expect(seen(html)).toContain("56 of 64 none free 2 reserved 6 cooling down");
+    expect(seen(html)).toContain("56 of 64 None free 2 reserved 6 cooling down");
     expect(html).toContain('aria-label="pool-2 IPv4: 0 of 64"');
-    expect(seen(html)).toContain("to selected Services priority 10");
+    expect(seen(html)).toContain("To selected Services Priority 10");
     const own = await page("/pools/production-public-internet-facing-addresses", {}, annotated);
     expect(seen(own.html)).toContain(
-      "namespaces: shop, platform namespaces with tier=gold Services with exposure=public,zone notin (a,b)",
+      "Namespaces: shop, platform Namespaces with tier=gold Services with exposure=public,zone notin (a,b)",
     );
   });
 
   test("the filter counts the search results, and the longest waiting come first", async () => {
     const { html } = await page("/services?search=sandbox", {}, annotated);
-    expect(seen(html)).toContain(
-      "All 5 Assigned 0 Waiting 5 Answering 0 Not checked 0 Down 0 Not announced 0",
-    );
+    expect(seen(html)).toContain("All 5 Waiting 5 1–5 of 5");
     const waiting = "/services?search=sandbox&amp;state=pending&amp;sort=age&amp;order=descending";
     expect(html).toContain(`href="${waiting}"`);
     const listed = await page(waiting.replaceAll("&amp;", "&"), {}, annotated);
@@ -239,7 +238,7 @@ describe("annotations of pools", () => {
 
   test("the overview has the number of Services that wait for a full pool", async () => {
     const text = seen((await page("/", {}, annotated)).html);
-    expect(text).toContain("3 Services wait Critical: Pool is full: pool-2");
+    expect(text).toContain("Critical: 3 Services wait pool-2 Pool is full");
   });
 });
 
@@ -260,8 +259,8 @@ describe("layer 2", () => {
       },
     ];
     const { html } = await page("/layer2", {}, world);
-    expect(seen(html)).toContain("Address conflict Critical: 192.168.1.240");
-    expect(seen(html)).toContain("conflict: 2 announcing nodes node1 node3");
+    expect(seen(html)).toContain("Critical: Address conflict 192.168.1.240");
+    expect(seen(html)).toContain("Conflict: 2 announcing nodes node1 node3");
     expect(seen(html)).toContain("2. node2 node1 comes before node2");
     expect(html).toContain('data-state="conflict"');
   });
@@ -301,7 +300,7 @@ describe("BGP", () => {
 describe("a BGP peer", () => {
   test("shows its sessions and outages, beginning with those that are down", async () => {
     const text = seen((await page("/bgp/router")).html);
-    expect(text).toContain("2 of 3 established Address 192.168.1.1");
+    expect(text).toContain("router 2 of 3 BGP sessions are up");
     expect(text.indexOf("Active node2")).toBeLessThan(text.indexOf("Established node1"));
     expect(text).toContain("2 times");
     expect(text).toContain("down for 1 min. NOTIFICATION received: Cease, Administrative Shutdown");
@@ -312,7 +311,7 @@ describe("a BGP peer", () => {
     expect(text).toContain(
       "Sent 192.168.1.240/32 shop/web-1 node1, node3 192.168.1.11, 192.168.1.13 64512:100 65535:65281 local preference 200",
     );
-    expect(text).toMatch(/Withheld 192.168.1.242\/32 search\/metrics-4 the node has no IPv6 address/);
+    expect(text).toMatch(/Withheld 192.168.1.242\/32 search\/metrics-4 The node has no IPv6 address/);
   });
 
   test("finds routes by Service, node, community and address, and keeps the order", async () => {

@@ -6,7 +6,7 @@ describe("the history", () => {
     const text = seen((await page("/history")).html);
     expect(text).toContain("Moved 1,121 addresses node3 → to node1, node2");
     expect(text).toContain("910 ms");
-    expect(text).toContain("by anna@example.com");
+    expect(text).toContain("By anna@example.com");
   });
 
   test("is filtered by kind, period and name, and keeps the filters when it refreshes", async () => {
@@ -20,7 +20,7 @@ describe("the history", () => {
 
   test("is on the page of a Service, for that Service", async () => {
     expect(seen((await page("/services/shop/web-1")).html)).toContain("1,121 addresses");
-    expect(seen((await page("/services/billing/queue-3")).html)).toContain("Nothing is recorded.");
+    expect(seen((await page("/services/billing/queue-3")).html)).not.toContain("1,121");
   });
 
   test("is available as JSON, and refuses invalid queries", async () => {

@@ -4,17 +4,20 @@ import { loggedIn, page, seen } from "#tests/console/client.ts";
 const sentences =
   /node2 was isolated for 85 s\. \S+ was down for 85 s because every ready Pod was on an unreachable node\. .* Details 7 addresses moved in 725 ms\./;
 
-test("the overview tells an incident, and its page has the precision and what prevents it", async () => {
-  const { html } = await page("/");
-  expect(seen(html)).toMatch(sentences);
-  expect(seen(html)).toContain("Last 24 hours down for 1 h 1 min, not observed for 1 h");
+test("the overview shows the outages of the day, and an incident's page has the cause, the precision and what prevents it", async () => {
+  expect(seen((await page("/")).html)).toContain("Last 24 hours: down for 1 h 1 min, not observed for 1 h");
+  const { html } = await page("/incidents");
   const text = seen((await page(/\/incidents\/\d+-node2/.exec(html)[0])).html);
+  expect(text).toMatch(sentences);
   expect(text).toMatch(/is stateless, run two Pods on different nodes.* ± 1 s .* ± 5 s 85 s/);
 });
 
 test("a Service's share counts only the time that was observed", async () => {
   expect(seen((await page("/services/shop/web-1")).html)).toMatch(
-    /Last 24 hours 95.54% without an outage .* Last 7 days 99.38% without an outage .* Last 16 d 16 h/,
+    /Last 24 hours: .* 95.54% without an outage/,
+  );
+  expect(seen((await page("/incidents?service=shop/web-1&hours=168")).html)).toMatch(
+    /Last 7 days: .* 99.38% without an outage/,
   );
 });
 
@@ -31,9 +34,11 @@ test("the API and the downloads have the same, and refuse invalid queries", asyn
 });
 
 test("an incident that has ended is not red", async () => {
-  const [section] = /<section id="past".*?<\/section>/s.exec((await page("/")).html);
-  expect(seen(section).match(/Ended/g)).toHaveLength(2);
-  expect(section).not.toMatch(/critical|class="past-down"/);
+  const [list] = /<main.*<\/main>/s.exec((await page("/incidents")).html);
+  const [timeline] = /<section id="timeline".*?<\/section>/s.exec((await page("/")).html);
+  expect(seen(list).match(/Ended/g)).toHaveLength(2);
+  expect(seen(timeline)).toContain("Was down");
+  expect(list + timeline).not.toMatch(/critical|class="past-down"/);
 });
 
 test.each([

@@ -14,25 +14,25 @@ describe("transient states of layer 2", () => {
   test("shows an address in use by another host with both MACs and the time", async () => {
     const { html, text } = await row(1);
     expect(html).toContain('data-state="conflict"');
-    expect(text).toContain("conflict: another host 00:11:32:a4:5b:6c on eth0, for 4 min");
+    expect(text).toContain("Conflict: another host 00:11:32:a4:5b:6c on eth0, for 4 min");
     expect(text).toContain("announces the address on eth0 with MAC 02:42:c0:a8:01:");
   });
 
   test("an address that is still probed is not called announced", async () => {
     const { html, text } = await row(2);
-    expect(text).toContain("checking for conflicts");
+    expect(text).toContain("Checking for conflicts");
     expect(html).not.toContain('data-tone="good"><i aria-hidden="true"></i><a href="/speakers/');
   });
 
   test("a handover is no conflict, and names the next node", async () => {
     const { html, text } = await row(3);
     expect(html).toContain('data-state="led"');
-    expect(text).toMatch(/handover to node\d/);
+    expect(text).toMatch(/Handover to node\d/);
   });
 
   test("shows the backup, and the numbers of requests and responses", async () => {
     const { text } = await row(0);
-    expect(text).toMatch(/backup: node\d \+/);
+    expect(text).toMatch(/1,204 node\d \+4/);
     expect(text).toContain("1,204 / 1,204");
   });
 });
@@ -47,16 +47,16 @@ describe("speakers", () => {
     );
     expect(text).toContain("have no effect. 1 live speaker does not support them");
     expect(seen((await page("/speakers")).html)).toContain(
-      "Failover without a delay: the nodes forward packets to each other",
+      "Failover without a delay: The nodes forward packets to each other",
     );
   });
 
   test("a speaker's page has its watchers, the failures it found, and the command to drain it", async () => {
     const text = seen((await page("/speakers/node3", {}, large())).html);
     expect(text).toContain("Watched by node1 , node2 , node4");
-    expect(text).toContain("node2 failed no heartbeat for 604 ms; reported by node4, node5");
+    expect(text).toContain("node2 604 ms node4, node5");
     expect(text).toContain("kubectl annotate node node3 metallb.io/drain=true");
-    expect(text).toContain("failed node2");
+    expect(text).toContain("Failed node2");
     expect(text).toContain("19 more");
     const drained = seen((await page("/speakers/node4", {}, large())).html);
     expect(drained).toContain("kubectl annotate node node4 metallb.io/drain-");
@@ -71,18 +71,18 @@ describe("speakers", () => {
 
 test("a node with a network fault does not count as working", async () => {
   const world = makeWorld(smallSize);
-  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 3 / 3");
+  expect(seen((await page("/", {}, world)).html)).toContain("3 of 3 nodes work");
   const params = { node: "node1", interface: "eth1", subnet: "192.0.2.0/24" };
   const networkFault = { why: { code: "network.no-carrier", params } };
   Object.assign(world.speakers[0], { condition: "faulty", networkFault });
-  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 2 / 3 1 with a network fault");
+  expect(seen((await page("/", {}, world)).html)).toContain("2 of 3 nodes work 1 with a network fault");
   expect(seen((await page("/speakers", {}, world)).html)).toContain("Network fault");
 });
 
 test("nodes that the controller cannot read count neither as working nor as failed", async () => {
   const world = makeWorld(smallSize);
   Object.assign(world.speakers[0], { condition: "unknown", answers: false });
-  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 2 / 2 1 unknown");
+  expect(seen((await page("/", {}, world)).html)).toContain("2 of 2 nodes work 1 unknown");
   for (const speaker of world.speakers) Object.assign(speaker, { condition: "unknown", answers: false });
-  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes ? / 3 3 unknown");
+  expect(seen((await page("/", {}, world)).html)).toContain("The nodes' state is unknown 3 unknown");
 });

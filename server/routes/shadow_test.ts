@@ -76,9 +76,9 @@ describe("the shadow", () => {
 
   test("is in the navigation only with --shadow", async () => {
     const looking = await shadowed(calm);
-    expect(await (await looking.get("/")).text()).toContain('<a href="/shadow">Shadow</a>');
+    expect(await (await looking.get("/configuration")).text()).toContain('<a href="/shadow">Shadow</a>');
     const acting = await shadowed(undefined);
-    expect(await (await acting.get("/")).text()).not.toContain('href="/shadow"');
+    expect(await (await acting.get("/configuration")).text()).not.toContain('href="/shadow"');
     const page = await acting.get("/shadow");
     expect(page.status).toBe(404);
     expect(seen(await page.text())).toContain("Only one with --shadow has this page");

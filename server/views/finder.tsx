@@ -15,7 +15,7 @@ export function Finder() {
           type="search"
           role="combobox"
           name="q"
-          placeholder={t("find.placeholder")}
+          placeholder={label}
           aria-label={label}
           aria-controls="found"
           aria-expanded="false"
@@ -29,7 +29,6 @@ export function Finder() {
           hx-sync="this:replace"
           hx-push-url="false"
         />
-        <kbd>Ctrl K</kbd>
         <div id="found" class="found" />
       </form>
     </search>

@@ -4,15 +4,8 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { Availability, Incident, IncidentPage } from "#core/report/mod.ts";
 import { incidentKinds } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/format.ts";
-import {
-  availabilityText,
-  firstNames,
-  incidentCauseText,
-  lastHoursText,
-  lengthText,
-  periodText,
-} from "../incident_text.ts";
-import { AvailabilityStrip, PastLegend, percentMin } from "./chart/past_strip.tsx";
+import { firstNames, incidentCauseText, lastHoursText, lengthText } from "../incident_text.ts";
+import { AvailabilityStrip, PastCaption, percentMin } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
 import { Grade } from "./incidents.tsx";
 import { Quoted } from "./parts/inline.tsx";
@@ -103,9 +96,12 @@ function IncidentLanes({ lanes: { all, nodes, services, hidden }, query, isUnche
   const strip = (availability: Availability) => <AvailabilityStrip {...{ availability, isUnchecked }} />;
   return (
     <figure class="lanes">
-      <figcaption>
-        {periodText(all, words)}: {availabilityText(all, words)}
-      </figcaption>
+      <PastCaption
+        availability={all}
+        hasShare={query.service !== undefined}
+        also={nodes.length > 0 ? ["ended", "paused"] : []}
+        isUnchecked={isUnchecked}
+      />
       <strong>{query.service ?? t("incidents.allServices")}</strong>
       {strip(all)}
       {nodes.map(({ name, incidents }) => (
@@ -160,7 +156,6 @@ function IncidentLanes({ lanes: { all, nodes, services, hidden }, query, isUnche
           );
         })}
       </svg>
-      <PastLegend periods={all.periods} also={["ended", "paused"]} isUnchecked={isUnchecked} />
     </figure>
   );
 }

@@ -108,7 +108,7 @@ function Sessions({ peer, sessions, query }: PeerProps) {
     <section aria-labelledby="sessions-title">
       <div class="title">
         <h2 id="sessions-title">{t("bgp.sessions")}</h2>
-        <div class="actions">
+        <div class="toolbar">
           <PastLegend periods={first.flatMap(({ past }) => past.periods.slice(-1))} also={["up", "ended"]} />
           <a href={historyPath({ group: "sessions", search: peer })}>{t("nav.past")}</a>
           <nav class="switch" aria-label={t("history.period")}>

@@ -2,9 +2,10 @@
 
 import { problemCodes } from "#core/problem/mod.ts";
 import type { Problem, Remedy } from "#core/report/mod.ts";
+import { partsOf } from "../explanation.ts";
 import { effectTexts, problemDetails, problemEntry, problemTitle } from "../problem_text.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
-import { Ago, Mark, QuotedLine, Sentence, ServiceLink } from "./parts/inline.tsx";
+import { Ago, Mark, Quoted, QuotedLine, Sentence, ServiceLink } from "./parts/inline.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
 import { editPath, innerPath } from "./paths.ts";
 import { may, t, words } from "./reader.ts";
@@ -40,6 +41,7 @@ function Card({ problem, isOpen }: { problem: Problem; isOpen: boolean }) {
   const { ours, quoted } = problemDetails(problem, words);
   const effects = effectTexts(problem, words).join(" · ");
   const { title, subject } = problemTitle(problem, words);
+  const [first, ...others] = why ? partsOf(why, refusals) : [];
   const services = effect?.services ?? [];
   const named = services.length > 0 && services.length <= namedMax ? services.join(", ") : subject;
   return (
@@ -49,17 +51,23 @@ function Card({ problem, isOpen }: { problem: Problem; isOpen: boolean }) {
           <span class="visually-hidden">{t(`severity.${severity}`)}: </span>
           <Mark tone={severity} word={effects || title} /> <bdi class="about">{named}</bdi>{" "}
           <span class="cause">
-            {why && !refusals ? <Sentence text={words.headline(why)} /> : effects && title}
+            {first ? (
+              <Sentence text={words.headline(first)} />
+            ) : quoted ? (
+              <Quoted text={quoted} />
+            ) : (
+              effects && title
+            )}
           </span>
         </summary>
         <div class="card-body">
-          {why && refusals && <ReasonList why={why} refusals={refusals} isHeadlineOnly />}
+          {why && others.length > 0 && <ReasonList why={why} refusals={refusals} isHeadlineOnly />}
           {ours.map((text) => (
             <p>
               <Sentence text={text} />
             </p>
           ))}
-          <QuotedLine text={quoted} />
+          {first && <QuotedLine text={quoted} />}
           <RemedyText text={words.remedy(problem)} />
           <p class="card-foot">
             <a href={innerPath(href)}>

@@ -168,7 +168,7 @@ function Announcements({ speaker }: { speaker: SpeakerDetail }) {
           column.number(t("layer2.since"), 10, ({ since }) => <Age at={since} />),
         ]}
       />
-      {hidden > 0 && (
+      {hidden > 0 && announced.length > 0 && (
         <p class="more">
           <a href={servicesPath({ search: node })}>{t("nodes.more", { count: hidden })}</a>
         </p>

@@ -14,7 +14,7 @@ export const announcementsTexts = {
   "announce.node-network-unavailable": "node {node} has the condition NetworkUnavailable",
   "announce.speaker-absent": "no live speaker on node {node}",
   "announce.won":
-    "each address has a fixed order of nodes, and node {node} comes first of the {count} that can announce this one",
+    "each address has a fixed order of nodes, and node {node} is the first that can announce this one (candidates: {count})",
   "announce.lost": "node {winner} comes before node {node} in this address's fixed order of nodes",
   "announce.won-preference":
     "node {node} has the highest weight of {count} nodes ({weight}, preferredNodeSelectors)",

@@ -112,7 +112,6 @@ export const en = {
   "search.submit": "Search",
   "search.nothing": "No results for “{search}”",
 
-  "find.placeholder": "Search",
   "find.label": "Search (Ctrl K)",
   "find.title": "Search: {text}",
   "find.address": "Address",
@@ -246,7 +245,6 @@ export const ko: Record<keyof typeof en, string> = {
   "search.submit": "검색",
   "search.nothing": "“{search}” 검색 결과가 없습니다",
 
-  "find.placeholder": "검색",
   "find.label": "검색 (Ctrl K)",
   "find.title": "검색: {text}",
   "find.address": "주소",

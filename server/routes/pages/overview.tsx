@@ -34,7 +34,7 @@ overviewPages.get("/", async (c) => {
     overview: port.overview(),
     forecast: port.forecast(),
     availability: port.availability({ since: port.now() - dayMs }),
-    history: latest(port, { group: "announcements", pageSize: entriesOnOverview }),
+    history: latest(port, { pageSize: entriesOnOverview }),
   };
   return showRegion(c, <OverviewRegion {...props} />, {
     title: t("nav.overview"),

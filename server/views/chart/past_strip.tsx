@@ -3,7 +3,7 @@
 import { chains } from "#core/incidents/mod.ts";
 import type { Availability, SessionPast } from "#core/report/mod.ts";
 import { utcText } from "../../i18n/mod.ts";
-import { availabilityText, roundedLength } from "../../incident_text.ts";
+import { availabilityText, periodText, roundedLength, upShare } from "../../incident_text.ts";
 import { t, words } from "../reader.ts";
 
 const height = 14;
@@ -56,6 +56,23 @@ export function AvailabilityStrip({ availability, isUnchecked, isSmall }: Availa
       wordOf={isSmall ? undefined : (state, ms) => t(`past.${state}`, { duration: roundedLength(ms, words) })}
       isUnchecked={isUnchecked}
     />
+  );
+}
+
+/** The period in words, and the legend. A share is only given for one Service, because an outage of any Service counts for the cluster. */
+export function PastCaption(props: AvailabilityProps & Pick<LegendProps, "also"> & { hasShare: boolean }) {
+  const { availability, hasShare } = props;
+  const { periods, upMs, partlyMs, downMs } = availability;
+  return (
+    <figcaption class="past-caption">
+      <span>
+        {periodText(availability, words)}: {availabilityText(availability, words)}
+      </span>
+      {hasShare && upMs + partlyMs + downMs > 0 && (
+        <strong class="number">{t("past.share", { share: upShare(availability) })}</strong>
+      )}
+      <PastLegend {...props} periods={periods} />
+    </figcaption>
   );
 }
 

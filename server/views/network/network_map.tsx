@@ -29,7 +29,7 @@ const sizes = {
   boxAround: 15,
   boxBeside: 34,
   nameLetter: 8.2,
-  detailLetter: 6.6,
+  detailLetter: 6.3,
 };
 
 interface Place {
@@ -72,12 +72,24 @@ function byAnnouncer(map: NetworkMap): NetworkMap {
 /** High enough for its whole text on the narrowest screen that shows the picture. */
 function pitchOf({ name, details }: BoxText, percent: number): number {
   const room = (sizes.narrowestMap * percent) / 100 - sizes.boxBeside;
-  const lines = (text: string, letter: number): number =>
-    Math.max(1, Math.ceil((Bun.stringWidth(text) * letter) / room));
-  return (
-    sizes.boxAround +
-    sizes.line * (lines(name, sizes.nameLetter) + lines(details.join(" · "), sizes.detailLetter))
+  const nameLines = lineCount(name.split(" "), room / sizes.nameLetter);
+  const detailLines = lineCount(
+    details.map((text) => `${text} ·`),
+    room / sizes.detailLetter,
   );
+  return sizes.boxAround + sizes.line * (nameLines + detailLines);
+}
+
+/** A browser begins a new line for each part that does not fit, and breaks a part only if it is longer than a line. */
+function lineCount(parts: readonly string[], lettersPerLine: number): number {
+  let [lines, used] = [1, 0];
+  for (const width of parts.map((part) => Bun.stringWidth(part))) {
+    if (used > 0 && used + width > lettersPerLine) [lines, used] = [lines + 1, 0];
+    // A long part breaks at its hyphens too, which can waste a line.
+    if (width > lettersPerLine) lines += Math.ceil(width / lettersPerLine);
+    used += width + 1;
+  }
+  return lines;
 }
 
 export function NetworkMapView({ map: reported }: { map: NetworkMap }) {

@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Availability, HistoryRow, HistorySubject } from "#core/report/mod.ts";
-import { availabilityText, periodText, roundedLength, upShare } from "../../incident_text.ts";
-import { AvailabilityStrip, PastLegend } from "../chart/past_strip.tsx";
+import { roundedLength } from "../../incident_text.ts";
+import { AvailabilityStrip, PastCaption } from "../chart/past_strip.tsx";
 import { historyPath, incidentsPath, peerPath, poolPath, safeModePath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { Section } from "./blocks.tsx";
@@ -55,15 +55,11 @@ export function Timeline({ rows, subject, availability, isUnchecked }: TimelineP
       <div class="timeline">
         {availability && (
           <figure>
-            <figcaption>
-              <span>
-                {periodText(availability, words)}: {availabilityText(availability, words)}
-              </span>
-              {service && availability.upMs + availability.partlyMs + availability.downMs > 0 && (
-                <strong class="number">{t("past.share", { share: upShare(availability) })}</strong>
-              )}
-              <PastLegend periods={availability.periods} isUnchecked={isUnchecked} />
-            </figcaption>
+            <PastCaption
+              availability={availability}
+              isUnchecked={isUnchecked}
+              hasShare={service !== undefined}
+            />
             <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} />
           </figure>
         )}
