@@ -13,6 +13,8 @@ const forSandbox = ["iproute2", "nftables", "conntrack", "bird2", "curl", "kubec
 const policyFile = "/usr/sbin/policy-rc.d";
 const policyMark = "# Written by metallb-ts while it installs test packages.";
 
+const isMissing = ({ program }: Package): boolean =>
+  program.startsWith("/") ? !existsSync(program) : !find(program);
 const isDebian = (): boolean => find("apt-get") !== null && find("dpkg") !== null;
 
 /**
@@ -37,7 +39,7 @@ export function prepareQuickPackages(): string[] {
 function provideDebianPrograms(wanted: readonly string[]): string[] {
   extendPath();
   const rows = packages.filter(({ name }) => wanted.includes(name));
-  const missing = () => rows.filter(({ program }) => !find(program));
+  const missing = () => rows.filter(isMissing);
   const mayInstall = missing().length > 0 && isDebian() && process.getuid?.() === 0;
   const troubles = mayInstall ? withoutStartingServices(() => installPackages(missing())) : new Map();
   for (const row of missing())
@@ -59,7 +61,7 @@ function installPackages(rows: readonly Package[]): Map<string, string | undefin
     apt(["update", "-qq"]);
     install(...ofThisRelease);
   }
-  return new Map(rows.filter(({ program }) => !find(program)).map((row) => [row.name, install(row)]));
+  return new Map(rows.filter(isMissing).map((row) => [row.name, install(row)]));
 }
 
 /** The last error line of apt-get, or undefined on success. */

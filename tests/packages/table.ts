@@ -2,6 +2,7 @@ import { linkedStatically, madeBy, type Right, version } from "./recognise.ts";
 
 export interface Package {
   readonly name: string;
+  /** A package without a program is recognised by the absolute path of one of its files. */
   readonly program: string;
   readonly use: string;
   /** For a name that several programs have. The package is unpacked if the machine has another. */
@@ -59,6 +60,11 @@ export const packages: readonly Package[] = [
   { name: "curl", program: "curl", use: "end-to-end tests" },
   { name: "prometheus", program: "prometheus", use: "tests of a real scrape, of alerts and of queries" },
   { name: "chromium-headless-shell", program: "chromium-headless-shell", use: "the console's tests" },
+  {
+    name: "fonts-nanum",
+    program: "/usr/share/fonts/truetype/nanum/NanumGothic.ttf",
+    use: "the widths of Korean text in the console's layout test",
+  },
   // Docker's containerd.io has both, and then Debian's are not installed.
   {
     name: "containerd",
