@@ -63,7 +63,7 @@ describe("services", () => {
     expect(html).toContain(
       'href="/services?search=dns&amp;state=assigned&amp;sort=age&amp;order=descending&amp;page=3"',
     );
-    expect(html).toContain('href="/services?search=dns&amp;state=answers&amp;sort=age&amp;order=descending"');
+    expect(html).toContain('href="/services?search=dns&amp;state=pending&amp;sort=age&amp;order=descending"');
     expect(html).toContain('href="/services?search=dns&amp;state=assigned&amp;sort=address"');
     expect(html).toMatch(
       /<th scope="col" class="w6 number" aria-sort="descending"><a href="\/services\?search=dns&amp;state=assigned&amp;sort=age"/,
@@ -221,7 +221,9 @@ describe("annotations of pools", () => {
 
   test("the filter counts the search results, and the longest waiting come first", async () => {
     const { html } = await page("/services?search=sandbox", {}, annotated);
-    expect(seen(html)).toContain("All 5 Waiting 5 1–5 of 5");
+    expect(seen(html)).toContain(
+      "All 5 Assigned 0 Waiting 5 Answering 0 Not checked 0 Down 0 Not announced 0",
+    );
     const waiting = "/services?search=sandbox&amp;state=pending&amp;sort=age&amp;order=descending";
     expect(html).toContain(`href="${waiting}"`);
     const listed = await page(waiting.replaceAll("&amp;", "&"), {}, annotated);

@@ -42,7 +42,7 @@ function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePa
   return (
     <nav class="switch" aria-label={t("services.filter")}>
       {serviceStates
-        .filter((state) => !counts || counts[state] || state === "all" || state === query.state)
+        .filter((state) => !counts || counts[state] !== undefined || state === query.state)
         .map((state) =>
           choice(regionId, urlOf(state), state === query.state, [
             t(`services.state.${state}`),

@@ -107,10 +107,19 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
   test("one stream serves all pages of a visit, and the next page is live too", async () => {
     const before = large.streams;
     await open("/");
-    for (const name of ["Pools", "Layer 2", "BGP", "Services"]) {
-      await page.getByRole("navigation", { name: "Sections" }).getByRole("link", { name }).click();
+    expect(await page.locator("nav.sections a").allTextContents()).toEqual([
+      ...["Overview", "Services", "Pools", "Network", "History", "Config"],
+    ]);
+    for (const [nav, link, name = link] of [
+      ["sections", "Pools"],
+      ["sections", "Network", "Nodes"],
+      ["tabs", "Layer 2"],
+      ["tabs", "BGP"],
+      ["sections", "Services"],
+    ]) {
+      await page.locator(`nav.${nav}`).getByRole("link", { name: link }).click();
       await page.getByRole("heading", { level: 1, name }).waitFor();
-      expect(await page.locator("nav.sections [aria-current=page]").textContent()).toBe(name);
+      expect(await page.locator(`nav.${nav} [aria-current=page]`).textContent()).toBe(link);
       expect(await page.title()).toBe(`${name} · metallb`);
     }
     expect(documents).toEqual(["/"]);
@@ -268,10 +277,10 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
   });
 
   test("the keyboard reaches everything, and opened details stay open", async () => {
-    await open("/");
+    await open("/speakers");
     await page.keyboard.press("Tab");
     expect(await page.evaluate("document.activeElement.textContent.trim()")).toBe("Skip to content");
-    await page.getByRole("navigation", { name: "Sections" }).getByRole("link", { name: "Layer 2" }).focus();
+    await page.getByRole("navigation", { name: "Network" }).getByRole("link", { name: "Layer 2" }).focus();
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { level: 1, name: "Layer 2" }).waitFor();
     await page.waitForFunction("document.activeElement.tagName === 'H1'");
@@ -312,6 +321,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.goto(`${annotated.origin}/pools`);
     await page.locator("#stream[data-tone=good]").waitFor();
     await page.getByRole("link", { name: "first-pool" }).click();
+    await page.locator("#held-back > summary").click();
     const table = page.getByRole("table", { name: t("heldBack.title") });
     await table.waitFor();
     expect(await table.locator("tbody tr").count()).toBe(4);

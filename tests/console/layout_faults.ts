@@ -38,7 +38,7 @@ const limits = {
 /** The faults of the page as it is shown now, one for each kind and place. Touch targets count only with `pointer: coarse`. */
 export function layoutFaults(page: Page): Promise<LayoutFault[]> {
   const checks = [overlaps, cutTexts, widePage, wrappedHeader, smallTargets];
-  const helpers = [isShown, shownPieces, clipsOf, visiblePart, layerOf, isInSentence, nameOf, textOf];
+  const helpers = [isShown, isForScreenReaders, shownPieces, clipsOf, visiblePart, layerOf, isInSentence, nameOf, textOf];
   return page.evaluate(`(() => {
     const limits = ${JSON.stringify(limits)};
     const knownClips = new Map();
@@ -140,8 +140,14 @@ function isInSentence(link: Element): boolean {
 function isShown(element: Element): boolean {
   return (
     element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) &&
-    !element.closest(".visually-hidden")
+    !isForScreenReaders(element)
   );
+}
+
+/** The class `visually-hidden` clips an element to nothing, and so do the rules that hide a table's head on a narrow screen. */
+function isForScreenReaders(element: Element | null): boolean {
+  if (!element) return false;
+  return getComputedStyle(element).clipPath === "inset(50%)" || isForScreenReaders(element.parentElement);
 }
 
 function shownPieces(): Piece[] {

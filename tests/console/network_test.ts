@@ -67,7 +67,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     expect(await page.evaluate(`document.getElementById("line:layer2::service:shop/web").isKnown`)).toBe(
       true,
     );
-    expect((await boxes("node"))[0]).toBe(`${before} down`);
+    expect((await boxes("node"))[0]).toBe(`${before} Down`);
     expect(await page.locator(".cards > li:not([data-severity=info])").count()).toBe(1);
     await page.keyboard.press("Enter");
     await page.waitForURL("**/services/data/postgres");
@@ -76,6 +76,8 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
   test("the traffic of the nodes follows the load without a reload, and names the Service that causes it", async () => {
     await open();
     expect(await page.locator("#traffic").count()).toBe(0);
+    scene.load("edge/dns", 940e6);
+    await page.locator("#traffic > summary").click();
     const busiest = page.locator(".node-traffic > li").first();
     for (const service of ["shop/web", "data/postgres", "shop/api"]) {
       scene.load(service, 940e6);
@@ -120,7 +122,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     scene.report();
     expect(announcerOf("shop/web")).toBe(predicted);
     await page.goto(scene.origin);
-    expect((await boxes("node"))[0]).toStartWith(`${node} drained`);
+    expect((await boxes("node"))[0]).toStartWith(`${node} Drained`);
   });
 
   test("a wrong AS number is one card, and two clicks mend it", async () => {
@@ -130,7 +132,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     await card.waitFor();
     expect(await page.locator(".cards > li").count()).toBe(1);
     expect(await card.textContent()).toContain(
-      "router 10.20.0.1 reports AS 64501, but BGPPeer tor expects 64777",
+      "Router 10.20.0.1 reports AS 64501, but BGPPeer tor expects 64777",
     );
     await page.locator("#strip", { hasText: "180 of 298 down" }).waitFor();
     expect(await boxes("service")).toEqual(["Pool public 180 Services are down", "Pool office 118 Services"]);
@@ -165,9 +167,9 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
       scene.fail("edge-10");
       scene.fail("edge-2");
       await page.reload();
-      const names = (await boxes("node")).map((text) => text.replace(/ announces.*/, ""));
+      const names = (await boxes("node")).map((text) => text.replace(/ [\d,]+ Services.*/, ""));
       expect(names).toEqual([
-        ...["edge-2 down", "edge-10 down"],
+        ...["edge-2 Down", "edge-10 Down"],
         ...["rack-a · 50 nodes", "rack-b · 48 nodes", "rack-c · 50 nodes", "rack-d · 50 nodes"],
       ]);
       await box("rack-c").first().click();
@@ -179,7 +181,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
       }
     });
 
-  test("a Service's page shows its own part and its traffic; the election's order is folded", async () => {
+  test("a Service's page shows its own part and its traffic, and says in one sentence why this node announces", async () => {
     await open();
     scene.countTraffic();
     await page.goto(`${scene.origin}/services/edge/ingress`);
@@ -190,12 +192,26 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     ]);
     await page.goto(`${scene.origin}/services/shop/web`);
     expect([await boxes("router"), await boxes("lan")]).toEqual([[], ["LAN 10.20.0.0/16"]]);
-    await page.getByText("Step by step").click();
-    const rows = page.getByText("sha256");
-    expect([await rows.count(), await rows.filter({ visible: true }).count()]).toEqual([3, 0]);
+    const node = announcerOf("shop/web");
+    expect(await page.locator("#why-node").innerText()).toBe(
+      `Each address has a fixed order of nodes, and node ${node} is the first that can announce this one (candidates: 3).`,
+    );
     expect(await page.locator(".throughput").textContent()).toMatch(/Sent\s+[\d.]+ Mbit\/s/);
-    await page.getByText("As text").click();
-    expect(await page.locator("#network-text").textContent()).toContain("on layer 2: shop/web");
+    await page.getByText("As a list").click();
+    expect(await page.locator("#network-text").textContent()).toContain(`10.20.1.240 shop/web On ${node}`);
+  });
+
+  test("a node's page lists its addresses and routes, and a peer's page has the remedy of its problem", async () => {
+    await open();
+    await page.goto(`${scene.origin}/speakers/${announcerOf("shop/web")}`);
+    const announced = await page.locator("#announced").innerText();
+    expect(announced).toMatch(/10\.20\.1\.240\s+Layer 2\s+shop\/web/);
+    expect(announced).toMatch(/203\.0\.113\.1\/32\s+BGP\s+edge\/ingress/);
+    await page.goto(`${scene.origin}/bgp/tor`);
+    await scene.setPeerAs(64777);
+    await page.getByRole("button", { name: "Use 64501" }).waitFor();
+    expect(await page.locator(".remedy").innerText()).toContain("Correct spec.peerASN");
+    expect(await page.locator("#state").innerText()).toBe("0 of 3 BGP sessions are up");
   });
 
   test("the search finds a free address, a prefix, an AS number and a MAC", async () => {

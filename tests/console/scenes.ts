@@ -105,7 +105,7 @@ export async function openScene({
     }));
     const base = (node) => ({
       ...{ members, startedAt },
-      facts: { ...facts(), interfaces: [{ name: "eth0", connected: [lan] }] },
+      facts: { ...facts(), stableSince: startedAt, interfaces: [{ name: "eth0", connected: [lan] }] },
       interfaces: [{ name: "eth0", mac: macOf(node), isUsable: true, addresses: [] }],
     });
     for (const node of living)
@@ -132,7 +132,7 @@ export async function openScene({
           prefix: `${address}/${hasLongNames ? 128 : 32}`,
           services: [key],
           peers: [tor],
-          since: 1,
+          since: startedAt,
         })),
         proofs: [...own, ...routed].map(({ key, address }) => ({
           ...{ service: key, address, result: "answers", port: 80, since: startedAt, at: Date.now() },

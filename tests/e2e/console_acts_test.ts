@@ -231,7 +231,9 @@ describe.skipIf(lacking !== undefined)(
     /** The history shows each change and who made it. */
     async function readHistory(): Promise<void> {
       await page.getByRole("link", { name: "History", exact: true }).first().click();
-      await page.getByRole("heading", { level: 1, name: "History" }).waitFor();
+      await page.getByRole("heading", { level: 1, name: "Incidents" }).waitFor();
+      await page.getByRole("link", { name: "All entries" }).click();
+      await page.getByRole("heading", { level: 1, name: "All entries" }).waitFor();
       await shoot("history");
       await page
         .getByRole("combobox", { name: words("en").t("history.filter") })
