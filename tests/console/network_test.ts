@@ -193,7 +193,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     await page.goto(`${scene.origin}/services/shop/web`);
     expect([await boxes("router"), await boxes("lan")]).toEqual([[], ["LAN 10.20.0.0/16"]]);
     const node = announcerOf("shop/web");
-    expect(await page.locator("#why-node").innerText()).toBe(
+    expect(await page.locator("#why-node").textContent()).toBe(
       `Each address has a fixed order of nodes, and node ${node} is the first that can announce this one (candidates: 3).`,
     );
     expect(await page.locator(".throughput").textContent()).toMatch(/Sent\s+[\d.]+ Mbit\/s/);
@@ -204,14 +204,14 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
   test("a node's page lists its addresses and routes, and a peer's page has the remedy of its problem", async () => {
     await open();
     await page.goto(`${scene.origin}/speakers/${announcerOf("shop/web")}`);
-    const announced = await page.locator("#announced").innerText();
-    expect(announced).toMatch(/10\.20\.1\.240\s+Layer 2\s+shop\/web/);
-    expect(announced).toMatch(/203\.0\.113\.1\/32\s+BGP\s+edge\/ingress/);
+    const announced = await page.locator("#announced").textContent();
+    expect(announced).toMatch(/10\.20\.1\.240\s*Layer 2\s*shop\/web/);
+    expect(announced).toMatch(/203\.0\.113\.1\/32\s*BGP\s*edge\/ingress/);
     await page.goto(`${scene.origin}/bgp/tor`);
     await scene.setPeerAs(64777);
     await page.getByRole("button", { name: "Use 64501" }).waitFor();
-    expect(await page.locator(".remedy").innerText()).toContain("Correct spec.peerASN");
-    expect(await page.locator("#state").innerText()).toBe("0 of 3 BGP sessions are up");
+    expect(await page.locator(".remedy").textContent()).toContain("Correct spec.peerASN");
+    expect(await page.locator("#state").textContent()).toContain("0 of 3 BGP sessions are up");
   });
 
   test("the search finds a free address, a prefix, an AS number and a MAC", async () => {

@@ -58,9 +58,10 @@ describe.skipIf(lacking !== undefined)(
     afterAll(() => cluster?.stop());
 
     const shot = (name: string) => page.screenshot({ path: join(artifacts, `${name}.png`), fullPage: true });
-    const visit = async (link: string) => {
-      await page.getByRole("navigation", { name: "Sections" }).getByRole("link", { name: link }).click();
-      await page.getByRole("heading", { level: 1, name: link }).waitFor();
+    const visit = async (item: string, tab?: string) => {
+      await page.getByRole("navigation", { name: "Sections" }).getByRole("link", { name: item }).click();
+      if (tab) await page.getByRole("navigation", { name: item }).getByRole("link", { name: tab }).click();
+      await page.getByRole("heading", { level: 1, name: tab ?? item }).waitFor();
     };
 
     test("the printed URL logs in once, and leaves no token in the address bar", async () => {
@@ -85,7 +86,7 @@ describe.skipIf(lacking !== undefined)(
     });
 
     test("a change of the announcer appears without a reload, and in the list of moves", async () => {
-      await visit("Layer 2");
+      await visit("Network", "Layer 2");
       const visited = documents.length;
       const before = (await leaderOf(cluster, vip)) as string;
       await page.getByText(before).first().waitFor();
@@ -94,22 +95,26 @@ describe.skipIf(lacking !== undefined)(
         const leader = await leaderOf(cluster, vip);
         return leader !== before && leader;
       });
+      await page.locator("#layer2 .mark", { hasText: after }).first().waitFor();
+      await shot("layer2");
+      await page.getByRole("link", { name: "Recent moves" }).click();
       await page
         .locator(".history li", { hasText: reasonText(reason("move.node-lost", { from: before })) })
         .first()
         .waitFor();
-      await page.getByText(after).first().waitFor();
-      await shot("layer2");
       await visit("Overview");
       await page.locator("#network-map .box", { hasText: `${before} down` }).waitFor();
-      await page.locator("#network-map .box", { hasText: `${vip} · from ${before}` }).waitFor();
+      await page
+        .locator("#network-map .box", { hasText: vip })
+        .filter({ hasText: `On ${after} · moved from ${before}` })
+        .waitFor();
       await shot("overview-speaker-silent");
       expect(documents.length).toBe(visited);
     });
 
     /** The BGP sessions come up without a reload. */
     async function addPeer(): Promise<void> {
-      await visit("BGP");
+      await visit("Network", "BGP");
       const visited = documents.length;
       await cluster.apply(bgp);
       await cluster.apply(bgpService);
@@ -195,7 +200,7 @@ describe.skipIf(lacking !== undefined)(
       );
       await shot("overview");
       await box.click();
-      await page.locator(".throughput", { hasText: /peak [1-9]/ }).waitFor({ timeout: 45_000 });
+      await page.locator(".throughput", { hasText: /Peak [1-9]/ }).waitFor({ timeout: 45_000 });
     }, 120_000);
 
     test("the pool's map shows which Service holds an address", async () => {
@@ -216,6 +221,7 @@ spec: { type: LoadBalancer, selector: { app: metallb-demo }, ports: [{ name: htt
       await visit("Services");
       await page.getByText("address 10.0.0.1 is in no IPAddressPool").first().waitFor();
       await page.getByRole("link", { name: "outside" }).first().click();
+      await page.locator("#events > summary").click();
       await page.getByText("AllocationFailed").first().waitFor();
       await shot("service-pending");
     });
