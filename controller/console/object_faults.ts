@@ -22,7 +22,7 @@ import {
 import { configObject, hasCode, type KubeClient, type KubeObject, resources, secretFacts } from "#k8s/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
 import type { FieldNote, ObjectName, Preview, WritableKind } from "#server/ports.ts";
-import { effectWarnings } from "../webhooks/admission_warnings.ts";
+import { isEffectSummary } from "../webhooks/admission_warnings.ts";
 
 /** Why the API server or the webhook would refuse a write. An undefined `after` stands for a deletion. */
 export function faultsOf(
@@ -151,7 +151,7 @@ export function warningsOf(
       : [];
   const own = notesOf([...issues, ...unadvertised].filter(isOwn));
   // The webhook sums up effects that the preview lists anyway.
-  const rest = [...new Set(texts).difference(new Set(effectWarnings(prediction, undefined)))];
+  const rest = [...new Set(texts)].filter((text) => !isEffectSummary(text));
   const known = rest.length === 0 ? [] : [...issues, ...lintFindings(prediction.after)];
   const says = (text: string, why: Reason | undefined): boolean =>
     why !== undefined && text.includes(reasonText(why));

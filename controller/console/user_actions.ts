@@ -160,7 +160,8 @@ export class UserActions implements ActionPort {
       const prediction = await this.#predict(
         rejected.length > 0 ? { type: "tick" } : this.#eventOf(target, after),
       );
-      const effects = prediction.effects();
+      // The preview counts the Services by what happens to them, so it needs them all.
+      const effects = prediction.effects(Infinity);
       return {
         target,
         text,

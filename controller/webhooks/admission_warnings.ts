@@ -49,6 +49,14 @@ export function effectWarnings(prediction: Prediction, pool: string | undefined)
   ];
 }
 
+/**
+ * Whether a warning of {@link effectWarnings} only sums up a prediction's effects. It goes by the first words, because the webhook
+ * predicts at another moment than its caller and may stop early, so that the names and counts can differ.
+ */
+export function isEffectSummary(warning: string): boolean {
+  return /^(Services that |BGP sessions with |The result may differ: )/.test(warning);
+}
+
 interface Affected {
   readonly service: string;
   /** The addresses that the Service loses. */

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import { Admission } from "./admission.ts";
+import { isEffectSummary } from "./admission_warnings.ts";
 
 const namespace = "metallb-system";
 const range = ["192.0.2.1-192.0.2.9"];
@@ -39,6 +40,12 @@ test.each(["leader", "standby"])("the %s promises a pinned Service no other addr
     expect.stringMatching(mediaMoves),
     advice,
   ]);
+});
+
+test("only the advice is left for a preview, which lists the Services itself", () => {
+  const dns = { annotations: { "metallb.io/loadBalancerIPs": "192.0.2.1" } };
+  const warnings = warningsFor(lan({ addresses: otherRange }), { dns });
+  expect([warnings.length, warnings.filter((one) => !isEffectSummary(one))]).toEqual([3, [advice]]);
 });
 
 test("a Service that names a deleted pool gets no address from another", () => {

@@ -67,6 +67,7 @@ export { acceptedRoutes } from "./routing.ts";
 export { safeModeSummary } from "./safe_mode.ts";
 export { safeModeOutcome } from "./safe_mode_outcome.ts";
 export { searchedText } from "./searched_text.ts";
+export { type Fate, type ServiceEffect, serviceEffects } from "./service_effects.ts";
 export { allServiceRows, isTrafficCounted, servicePlaces } from "./service_places.ts";
 export { type Harm, type ServiceVerdict, serviceVerdicts } from "./service_verdicts.ts";
 export { serviceDetail, servicePage, serviceRow } from "./services.ts";

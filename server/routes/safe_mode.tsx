@@ -5,10 +5,11 @@ import * as v from "valibot";
 import { safeModeName } from "#core/cluster/mod.ts";
 import { isSameOutcome } from "#core/report/mod.ts";
 import type { Refusal, SafeModePreview } from "../ports.ts";
+import { OwnerNote, PreviewPage } from "../views/actions/preview.tsx";
+import { RefusalPage } from "../views/actions/refusal.tsx";
 import { safeModePath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
-import { SafeModeRegion } from "../views/safe_mode/page.tsx";
-import { SafeModePreviewPage, SafeModeRefusal } from "../views/safe_mode/preview.tsx";
+import { SafeModeCommand, SafeModeRegion, SafeModeScope } from "../views/safe_mode/page.tsx";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
 import { notUnderstood } from "./forms.ts";
 import { refusalStatuses, show, showRegion } from "./show.tsx";
@@ -55,17 +56,31 @@ safeModeRoutes.post(safeModePath, async (c) => {
 });
 
 function showPreview(c: PageContext, preview: SafeModePreview, isOutdated: boolean): Promise<Response> {
-  return show(c, <SafeModePreviewPage preview={preview} isOutdated={isOutdated} />, {
-    title: t("safeMode.title"),
-    section: "diagnostics",
-    status: isOutdated ? refusalStatuses.conflict : undefined,
-  });
+  const { isOn, outcome, owner } = preview;
+  const action = t(isOn ? "safeMode.enter" : "safeMode.leave");
+  const page = (
+    <PreviewPage
+      {...preview}
+      {...{ action, isOutdated }}
+      obstacle={owner && <OwnerNote owner={owner} hint="safeMode.owner" />}
+      form={{ path: safeModePath, previewPath: safeModePath, fields: { isOn: String(isOn), outcome } }}
+      back={safeModePath}
+    >
+      {isOn ? <SafeModeScope /> : <p>{t("safeMode.leave.hint")}</p>}
+      <SafeModeCommand isOn={isOn} />
+    </PreviewPage>
+  );
+  const status = isOutdated ? refusalStatuses.conflict : undefined;
+  return show(c, page, { title: action, section: "diagnostics", status });
 }
 
+/** The command helps a user who has other credentials for kubectl. */
 function showRefusal(c: PageContext, refusal: Refusal, isOn: boolean): Promise<Response> {
-  return showRegion(c, <SafeModeRefusal refusal={refusal} isOn={isOn} />, {
-    title: t("refused.title"),
-    section: "diagnostics",
-    status: refusalStatuses[refusal.code],
-  });
+  const page = (
+    <RefusalPage refusal={refusal} back={safeModePath}>
+      <SafeModeCommand isOn={isOn} />
+    </RefusalPage>
+  );
+  const status = refusalStatuses[refusal.code];
+  return showRegion(c, page, { title: t("refused.title"), section: "diagnostics", status });
 }

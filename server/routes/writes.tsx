@@ -4,16 +4,19 @@ import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { isSameOutcome, type Owner } from "#core/report/mod.ts";
+import { actionName } from "../action_name.ts";
 import { fieldsOfText } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
-import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Refusal } from "../ports.ts";
+import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Preview, Refusal } from "../ports.ts";
 import { AddressFormPage } from "../views/actions/address_form.tsx";
+import { Diff } from "../views/actions/diff.tsx";
 import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.tsx";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
-import { PreviewPage, type PreviewProps } from "../views/actions/preview.tsx";
+import { OwnerNote, PreviewPage } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { ConsoleSection } from "../views/header.tsx";
 import type { WriteOutcome } from "../views/layout.tsx";
+import { Code, Section } from "../views/parts/blocks.tsx";
 import { editPath, objectPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import {
@@ -37,6 +40,7 @@ import {
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
 import { notUnderstood } from "./forms.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
+import { pathAfterWrite } from "./result_page.ts";
 import { RightsCache } from "./rights.ts";
 import { refusalStatuses, render, show, showRegion } from "./show.tsx";
 
@@ -94,7 +98,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     if (form.cancel !== undefined) return await showAgain(c, form, change, undefined);
     const tried = wanted.ok ? await actions.preview(tokenOf(c), wanted.value) : wanted;
     if (!tried.ok) return await showAgain(c, form, change, tried.refusal);
-    return await showPreview(c, { preview: tried.value, input: inputOf(form) });
+    return await showPreview(c, tried.value, form, { isOutdated: false });
   });
 
   app.post("/apply", async (c) => {
@@ -104,12 +108,12 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     // The answer to the first attempt may have been lost, also by a controller that has restarted since.
     const isConfirmed = typeof form.outcome === "string";
     const changed = isConfirmed && (await actions.inEffect(tokenOf(c), change));
-    if (changed) return c.redirect(`${pathAfterWrite(changed, change)}?done=already`, 303);
+    if (changed) return c.redirect(`${pathAfterWrite(changed, change.what, port)}?done=already`, 303);
     // A refusal comes again from the write.
     const again = isConfirmed ? await actions.preview(tokenOf(c), change) : undefined;
     const preview = again?.ok ? again.value : undefined;
     if (preview && !isSameOutcome(String(form.outcome), preview.outcome))
-      return await showPreview(c, { preview, input: inputOf(form), isOutdated: true });
+      return await showPreview(c, preview, form, { isOutdated: true });
     const done = await actions.apply(tokenOf(c), change, ({ kind, namespace, name }) =>
       port.recordWriter?.(kind, kind === "Service" ? `${namespace}/${name}` : name, userOf(c)),
     );
@@ -117,7 +121,8 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const usual = change.what === "patch" ? "replace" : change.what;
     const outcome: WriteOutcome =
       form.done === "probe" ? "probe" : preview?.isIneffective ? "ineffective" : usual;
-    return c.redirect(`${pathAfterWrite(done.value, change)}?done=${outcome}`, 303);
+    const path = pathAfterWrite(done.value, preview?.isIneffective ? "ineffective" : change.what, port);
+    return c.redirect(`${path}?done=${outcome}`, 303);
   });
 
   // Reload sends a GET, which cannot repeat a preview: start again at the configuration.
@@ -157,13 +162,42 @@ function inputOf(form: Form): Record<string, string> | undefined {
   return parseAddressRequest(form);
 }
 
-async function showPreview(c: PageContext, props: PreviewProps): Promise<Response> {
-  const { target } = props.preview;
-  return await show(c, <PreviewPage {...props} />, {
-    title: `${target.kind} ${target.name}`,
-    section: sectionOf(target),
-    status: props.isOutdated ? refusalStatuses.conflict : undefined,
-  });
+async function showPreview(
+  c: PageContext,
+  preview: Preview,
+  form: Form,
+  { isOutdated }: { isOutdated: boolean },
+): Promise<Response> {
+  const { target, change, outcome, owner, lines } = preview;
+  const typed = inputOf(form);
+  const ended = parseReservationEnd(form);
+  const input = ended ? { pool: ended.pool, endReservationOf: ended.endReservationOf } : typed;
+  const service =
+    target.kind === "Service" ? c.var.port.service(target.namespace ?? "", target.name) : undefined;
+  const action = actionName(preview, c.var.words, { input, held: service?.addresses });
+  const fields = { change: JSON.stringify(change), outcome, ...input };
+  const isUnchanged = lines.every(({ is }) => is === "same");
+  const isWritten = change.what === "create" || change.what === "replace";
+  const origin = change.what === "create" ? "/configuration" : objectPath(target);
+  const page = (
+    <PreviewPage
+      {...preview}
+      {...{ action, isOutdated, isUnchanged }}
+      isDeletion={change.what === "delete"}
+      obstacle={owner && <OwnerNote owner={owner} />}
+      form={{ path: "/apply", previewPath: "/preview", fields }}
+      back={typed ? undefined : origin}
+    >
+      {isUnchanged ? null : <Diff lines={lines} isOpen={isWritten && !owner} />}
+      {owner && preview.text ? (
+        <Section name="copy" title={t("preview.copy")}>
+          <Code text={preview.text} />
+        </Section>
+      ) : null}
+    </PreviewPage>
+  );
+  const status = isOutdated ? refusalStatuses.conflict : undefined;
+  return await show(c, page, { title: action, section: sectionOf(target), status });
 }
 
 /** The form that the change came from. */
@@ -241,15 +275,6 @@ async function showRefusal(c: PageContext, refusal: ShownRefusal, change?: Chang
 function sectionOf({ kind }: ObjectName): ConsoleSection {
   if (kind === "Service") return "services";
   return kind === "Node" ? "speakers" : "configuration";
-}
-
-/** Where to go after the write: the object's page, or the list if the object is gone. */
-function pathAfterWrite(target: ObjectName, { what }: Change): string {
-  const lists: Partial<Record<ObjectName["kind"], string>> = {
-    Service: "/services",
-    IPAddressPool: "/pools",
-  };
-  return what === "delete" ? (lists[target.kind] ?? "/configuration") : objectPath(target);
 }
 
 /** The playground. `refused`: why the Service was not created. */

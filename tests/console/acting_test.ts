@@ -109,9 +109,9 @@ const controls: [path: string, control: string, allowed: Role[]][] = [
   ["/pools", "/configuration/new/IPAddressPool", ["network"]],
   ["/pools/first", ">Edit<", ["network"]],
   ["/pools/first", 'action="/reserve"', ["network"]],
-  ["/services/default/web", "Pin address", withServices],
+  ["/services/default/web", "Keep this address", withServices],
   ["/services/default/web", "Move to pool", withServices],
-  ["/playground", "Create it", withServices],
+  ["/playground", "Create this Service", withServices],
 ];
 
 describe("writing in the console", () => {

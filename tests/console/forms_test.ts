@@ -59,7 +59,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
     const ranges = () => page.getByRole("textbox", { name: "Address ranges" });
     async function preview(): Promise<void> {
       await click("Preview");
-      await page.getByRole("button", { name: "Apply" }).waitFor();
+      await page.locator("#confirm").waitFor();
     }
 
     /** In both themes, wide and narrow: axe finds nothing, and the page fits the screen. */
@@ -140,7 +140,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await click("Cancel");
       expect(await ranges().inputValue()).toBe("192.0.2.8/29");
       await preview();
-      await click("Apply");
+      await click("Save pool first");
       await page.getByRole("status").getByText("Saved").waitFor();
       const { spec } = await cluster.client.get(resources.ipAddressPools, "first", ownNamespace);
       expect(spec).toMatchObject({ addresses: ["192.0.2.8/29"], avoidBuggyIPs: true });
@@ -174,7 +174,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       });
     }
 
-    test("a long list of effects is folded", async () => {
+    test("Services with long names have a row each, and the page fits the screen", async () => {
       const names = Array.from({ length: 10 }, (_, index) => `${longName.slice(2)}${index}`);
       await cluster.pool("many", ["2001:db8:1111:2222:3333:4444:5555:0/120", "198.51.100.0/24"]);
       await patchPool("many", { spec: { autoAssign: false } });
@@ -183,9 +183,12 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
         await eventually("it has an address", async () => (await cluster.addressesOf(name))[0]);
       await page.goto(`${origin}/pools/many`);
       await click("Delete: many");
-      await page.getByText("Show 2 more").first().click();
+      await page.getByRole("heading", { name: "Delete pool many" }).waitFor();
+      expect(await page.getByRole("rowheader").allTextContents()).toEqual(
+        names.map((name) => `default/${name}`),
+      );
       await judge("effects");
-      await click("Delete");
+      await click("Delete pool many");
       await page.getByRole("status").getByText("Deleted").waitFor();
     });
 
@@ -200,7 +203,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
 
     test("the short forms keep their input, and show errors at their fields", async () => {
       await page.goto(`${origin}/services/default/web`);
-      const pin = page.getByLabel("Pin address");
+      const pin = page.getByLabel("Keep this address");
       await pin.fill("192.0.2");
       await pin.press("Enter");
       await page.locator("#pin-address-error").getByText("192.0.2").waitFor();
@@ -220,17 +223,17 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await page.getByLabel("Name", { exact: true }).fill("tried");
       await page.getByLabel("Name", { exact: true }).press("Enter");
       await page.getByRole("heading", { name: "default/tried" }).waitFor();
-      await click("Create it…");
+      await click("Create this Service…");
       await click("Cancel");
       expect(await page.getByLabel("Name", { exact: true }).inputValue()).toBe("tried");
     });
 
     test("Back keeps the address that was to be pinned", async () => {
       await page.goto(`${origin}/services/default/web`);
-      const pin = page.getByLabel("Pin address");
+      const pin = page.getByLabel("Keep this address");
       await pin.fill("192.0.2.14");
       await pin.press("Enter");
-      await page.getByRole("button", { name: "Apply" }).waitFor();
+      await page.locator("#confirm").waitFor();
       await page.goBack();
       await eventually("the input is back", async () => (await pin.inputValue()) === "192.0.2.14");
     });

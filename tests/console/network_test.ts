@@ -115,7 +115,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
 
     await page.getByRole("button", { name: "is drained" }).click();
     await page.getByRole("button", { name: `Drain: ${node}` }).click();
-    await page.getByRole("button", { name: "Apply" }).click();
+    await page.getByRole("button", { name: `Drain ${node}` }).click();
     await eventually("the drain", () => scene.state.nodes.get(node).annotations);
     scene.report();
     expect(announcerOf("shop/web")).toBe(predicted);
@@ -145,7 +145,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
 
     await page.goto(scene.origin);
     await page.getByRole("button", { name: "Use 64501" }).click();
-    await page.getByRole("button", { name: "Apply" }).click();
+    await page.getByRole("button", { name: "Set peerASN of BGPPeer tor to 64501" }).click();
     await eventually("the BGPPeer", () => scene.state.config.peers[0].peerASN === routerAs);
     scene.report();
     await page.locator("#strip a", { hasText: /^0 of 298 down/ }).waitFor();
@@ -155,7 +155,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     await open();
     await scene.api.client.remove(resources.bgpAdvertisements, "public", "metallb-system");
     await page.getByRole("button", { name: "Announce over BGP: public" }).click();
-    await page.getByRole("button", { name: "Apply" }).click();
+    await page.getByRole("button", { name: "Create BGPAdvertisement public" }).click();
     await eventually("the advertisement", () => scene.state.config.bgpAdvertisements[0]?.pools.has("public"));
   });
 

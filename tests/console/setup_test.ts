@@ -64,7 +64,7 @@ describe("with few rights", () => {
   test("a reader is told which role is needed, and cannot start a test", async () => {
     const open = await userWhoCreates();
     for (const path of ["/", "/setup"]) expect((await open(path)).text).toContain("metallb-console-admin");
-    expect((await open("/setup")).text).not.toContain("Create and test");
+    expect((await open("/setup")).text).not.toContain("Create the pool and test it");
     expect((await open("/setup/test", form)).status).toBe(403);
   });
 

@@ -72,7 +72,7 @@ describe("the console", () => {
     await shows("/services", "stray");
     const unknown = creation("BGPAdvertisement", "tagged", { communities: ["no-such-name"] });
     for (const shown of [await ask("stray", "pin", "198.51.100.1"), await preview(unknown)]) {
-      expect(shown.text).toMatch(/would not work as written.*Store anyway/s);
+      expect(shown.text).toMatch(/would not work as written.* anyway/s);
       expect(await outcomeOf(shown)).toBe("ineffective");
     }
     await cluster.client.remove(resources.bgpAdvertisements, "tagged", ownNamespace);
@@ -129,7 +129,7 @@ describe("the console", () => {
   });
 
   test("says that a Service keeps its address without the pin", async () => {
-    expect((await ask("by-pool", "pin", "")).text).toContain("keeps 192.0.2.21 without the pin");
+    expect((await ask("by-pool", "pin", "")).text).toContain("keeps 192.0.2.21 for now");
   });
 
   test("finds a Service by a URL, a port, its cluster IP and the address that it asks for", async () => {

@@ -62,7 +62,7 @@ describe.skipIf(lacking !== undefined)(
     }
 
     const apply = async () => {
-      await page.getByRole("button", { name: "Apply" }).click();
+      await page.locator("#confirm").click();
       await page
         .getByRole("status")
         .getByText(/Created|Saved/)
@@ -83,7 +83,7 @@ describe.skipIf(lacking !== undefined)(
       expect(await yaml.inputValue()).toContain("name: first");
       await shoot("editor");
       await page.getByRole("button", { name: "Preview", exact: true }).click();
-      await page.getByRole("heading", { name: "Create IPAddressPool first?" }).waitFor();
+      await page.getByRole("heading", { name: "Create pool first" }).waitFor();
       await page.getByText("default/metallb-demo").or(page.getByText("metallb-demo")).first().waitFor();
       await shoot("preview");
       await apply();
@@ -98,7 +98,7 @@ describe.skipIf(lacking !== undefined)(
         .getByRole("textbox", { name: "YAML" })
         .fill("apiVersion: metallb.io/v1beta1\nkind: L2Advertisement\nmetadata:\n  name: all\nspec: {}\n");
       await page.getByRole("button", { name: "Preview YAML" }).click();
-      await page.getByRole("heading", { name: "Create L2Advertisement all?" }).waitFor();
+      await page.getByRole("heading", { name: "Create L2Advertisement all" }).waitFor();
       await apply();
       await eventually("a node announces", () => leaderOf(cluster, "192.168.1.240"));
     }
@@ -129,13 +129,15 @@ describe.skipIf(lacking !== undefined)(
     /** A Service gets another address from its page. */
     async function pinAddress(): Promise<void> {
       await page.goto(`${origin()}/services/default/metallb-demo`);
-      await page.getByLabel("Pin address").fill("192.168.1.244");
+      await page.getByLabel("Keep this address").fill("192.168.1.244");
       await shoot("service");
-      await page.getByLabel("Pin address").press("Enter");
-      await page.getByRole("heading", { name: "Change Service metallb-demo?" }).waitFor();
+      await page.getByLabel("Keep this address").press("Enter");
+      await page
+        .getByRole("heading", { name: "Give default/metallb-demo the address 192.168.1.244" })
+        .waitFor();
       await apply();
       await page.getByText("192.168.1.244").first().waitFor();
-      await page.getByRole("button", { name: "Unpin" }).waitFor();
+      await page.getByRole("button", { name: "Allow any address" }).waitFor();
     }
 
     /** The page shows what a node failure would do; draining moves the addresses, and the node resumes. */
@@ -172,7 +174,7 @@ describe.skipIf(lacking !== undefined)(
       await page.getByLabel("for Service").fill("default/later");
       await shoot("pool");
       await page.getByLabel("for Service").press("Enter");
-      await page.getByRole("heading", { name: "Change IPAddressPool first?" }).waitFor();
+      await page.getByRole("heading", { name: "Reserve 192.168.1.243 for default/later" }).waitFor();
       await apply();
       await cluster.kubectl("create", "service", "loadbalancer", "later", "--tcp=80:80");
       await page.locator("tr", { hasText: "192.168.1.243" }).filter({ hasText: "later" }).first().waitFor();
@@ -221,10 +223,10 @@ describe.skipIf(lacking !== undefined)(
       await page.goto(`${origin()}/configuration`);
       await shoot("configuration");
       await page.getByRole("button", { name: "Delete: all" }).click();
-      await page.getByRole("heading", { name: "Delete L2Advertisement all?" }).waitFor();
+      await page.getByRole("heading", { name: "Delete L2Advertisement all" }).waitFor();
       await page.locator("tr", { hasText: "metallb-demo" }).waitFor();
       await shoot("delete");
-      await page.getByRole("button", { name: "Delete", exact: true }).click();
+      await page.getByRole("button", { name: "Delete L2Advertisement all" }).click();
       await page.getByRole("status").getByText("Deleted").waitFor();
     }
 

@@ -104,13 +104,13 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
   async function enterWrongRanges(): Promise<void> {
     const field = page.getByLabel("Addresses", { exact: true });
     await field.fill("192.168.1.250-192.168.1.240");
-    await click("Create and test");
+    await click("Create the pool and test it");
     await page.locator("#setup-addresses[aria-invalid]").waitFor();
     expect(await field.inputValue()).toBe("192.168.1.250-192.168.1.240");
     await page.screenshot({ path: join(artifacts, "wrong.png") });
     await field.fill("192.168.1.10-192.168.1.20");
-    await click("Create and test");
-    await page.getByRole("button", { name: "Create anyway" }).waitFor();
+    await click("Create the pool and test it");
+    await page.getByRole("button", { name: "Create the pool anyway" }).waitFor();
     expect(await names("ipaddresspools,l2advertisements")).toEqual([]);
   }
 
@@ -118,7 +118,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
   async function createAndTest(): Promise<void> {
     const services = await names("services");
     await page.goto(`${origin}/setup`);
-    await click("Create and test");
+    await click("Create the pool and test it");
     await heading("192.168.1.234 works");
     const steps = await page.locator(".steps").textContent();
     expect(steps).toMatch(/by ARP or NDP, and node\d answered/);
@@ -143,8 +143,8 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.getByLabel("Addresses", { exact: true }).fill("192.168.1.245/32");
     expect(await page.getByText("No host answers.").count()).toBe(0);
     await page.getByText("Nodes or other hosts use 192.168.1.245.").waitFor();
-    await click("Create and test");
-    await click("Create anyway");
+    await click("Create the pool and test it");
+    await click("Create the pool anyway");
     await heading("The address does not work yet");
     await page.screenshot({ path: join(artifacts, "fails.png") });
     expect((await names("services")).join()).not.toContain("metallb-address-test");
@@ -157,7 +157,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.getByLabel("Addresses", { exact: true }).fill("198.51.100.0/28");
     await page.getByLabel("Router's address").fill("192.168.1.1");
     await page.getByLabel("Name").fill("bgp-pool");
-    await click("Create and test");
+    await click("Create the pool and test it");
     // The sandbox's router has another AS number than the suggested one, until it gets the printed configuration.
     await heading("The AS numbers of the router and the BGPPeer do not match");
     await page.getByRole("button", { name: /^Use 64501/ }).waitFor();

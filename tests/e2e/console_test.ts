@@ -151,7 +151,7 @@ describe.skipIf(lacking !== undefined)(
       expect(await request(address)).toBe(false);
       await shot("overview-wrong-as");
       await page.getByRole("button", { name: "Use 64501" }).click();
-      await page.getByRole("button", { name: "Apply" }).click();
+      await page.getByRole("button", { name: "Set peerASN of BGPPeer router to 64501" }).click();
       await eventually("the client gets an answer", () => request(address), 30_000);
     }
 

@@ -78,9 +78,9 @@ export const predictionsTexts = {
   "predict.no-node": 'there is no node "{node}"',
   "predict.stays": "no other node can announce it, so it stays on node {node}",
   "predict.not-former":
-    "{service} does not get back {address}, which it had before. If that address is free, pin the Service to it afterwards",
+    "{service} does not get back {address}, which it had before. If that address is free, enter it under “Keep this address” afterwards",
   "predict.stays-unpinned":
-    "the Service keeps {address} without the pin. To give it another address, pin it to that one",
+    "the Service keeps {address} for now. To give it another address, enter that one under “Keep this address”",
   "predict.stays-local":
     "its externalTrafficPolicy is Local, and no other node that may announce it has a ready Pod. It stays on node {node} until its Pods move",
   "predict.older-speakers":

@@ -7,9 +7,7 @@ export const en = {
   "safeMode.isOff": "Safe mode is off",
   "safeMode.meaning": "Checks and fast failover are off, and connections break when an address moves.",
   "safeMode.enter": "Enter safe mode",
-  "safeMode.enter.question": "Enter safe mode?",
   "safeMode.leave": "Leave safe mode",
-  "safeMode.leave.question": "Leave safe mode?",
   "safeMode.leave.hint":
     "The speakers and the controller turn on again the features that your settings enable.",
   "safeMode.command": "The same change with kubectl",
@@ -55,9 +53,7 @@ export const ko: Record<keyof typeof en, string> = {
   "safeMode.isOff": "안전 모드가 꺼져 있습니다",
   "safeMode.meaning": "점검과 빠른 장애 조치가 꺼져 있고, 주소가 이동하면 연결이 끊깁니다.",
   "safeMode.enter": "안전 모드 켜기",
-  "safeMode.enter.question": "안전 모드를 켤까요?",
   "safeMode.leave": "안전 모드 끄기",
-  "safeMode.leave.question": "안전 모드를 끌까요?",
   "safeMode.leave.hint": "스피커와 컨트롤러가 설정에서 활성화한 기능을 다시 켭니다.",
   "safeMode.command": "같은 변경을 하는 kubectl 명령",
   "safeMode.forbidden":

@@ -34,8 +34,8 @@ export const en = {
   "setup.layer2Makes": "An IPAddressPool and an L2Advertisement get this name.",
   "setup.bgpMakes":
     "An IPAddressPool and a BGPAdvertisement get this name. A BGPPeer is made for the router.",
-  "setup.create": "Create and test",
-  "setup.anyway": "Create anyway",
+  "setup.create": "Create the pool and test it",
+  "setup.anyway": "Create the pool anyway",
   "setup.takes": "The test takes a few seconds. If no Service waits, it uses a temporary one.",
   "setup.forbidden": "Your account may not create pools. Ask for the ClusterRole metallb-console-admin.",
   "setup.taken": "{object} exists already, with other values.",
@@ -50,7 +50,7 @@ export const en = {
   "setup.fails": "The address does not work yet",
   "setup.waits": "Now configure the router, then test again",
   "setup.step.good": "Passed",
-  "setup.step.warning": "Open",
+  "setup.step.warning": "Untested",
   "setup.step.critical": "Failed",
   "setup.step.info": "Note",
   "setup.step.idle": "Skipped",
@@ -58,7 +58,7 @@ export const en = {
   "setup.sessions": "{up} of {total} BGP sessions are up",
   "setup.has": "Service {service} has {address}",
   "setup.waitsFor": "Service {service} has no address:",
-  "setup.by.layer2": "{nodes} announces it",
+  "setup.by.layer2": "Node {nodes} announces it",
   "setup.by.bgp": "The route was sent by {nodes}",
   "setup.by.unannounced": "No node announces it:",
   "setup.noService":
@@ -80,16 +80,16 @@ export const en = {
   "router.bird": "Add to bird.conf, then run birdc configure",
   "router.routeros": "Paste into the terminal",
   "router.vyos": "Paste after configure, then commit and save",
-  "router.notRun": "Never run: compare it with the manual",
+  "router.notRun": "Untested: compare it with the router's manual",
   "router.none":
     "There is no text for this peer. It needs a valid BGPPeer with one address and one AS number, and a node with an address of that family.",
   "setup.inSubnet": "Choose addresses in the nodes' subnet {subnet}, such as {range}.",
   "setup.used": "In use.",
   "setup.usedHint": "Nodes or other hosts use {addresses}.",
-  "setup.partlyChecked": "Checked in part.",
-  "setup.partlyCheckedHint": "No host answers for the first {count} addresses. The others were not checked.",
+  "setup.partlyChecked": "Some addresses were not checked.",
+  "setup.partlyCheckedHint": "No host answers for the first {count} addresses.",
   "setup.wrongAs": "The AS numbers of the router and the BGPPeer do not match",
-  "setup.editPeer": "Change BGPPeer {peer}",
+  "setup.editPeer": "Edit BGPPeer {peer}",
   "setup.peerTaken":
     "BGPPeer {peer} has this address already, with other AS numbers. Use its numbers, or change it first.",
 } as const;
@@ -128,8 +128,8 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.pool": "이름",
   "setup.layer2Makes": "이 이름으로 IPAddressPool과 L2Advertisement를 만듭니다.",
   "setup.bgpMakes": "이 이름으로 IPAddressPool과 BGPAdvertisement를 만들고, 라우터의 BGPPeer도 만듭니다.",
-  "setup.create": "만들고 테스트",
-  "setup.anyway": "그래도 만들기",
+  "setup.create": "풀을 만들고 테스트",
+  "setup.anyway": "그래도 풀 만들기",
   "setup.takes": "테스트는 몇 초 걸립니다. 대기 중인 서비스가 없으면 임시 서비스를 씁니다.",
   "setup.forbidden": "이 계정에는 풀을 만들 권한이 없습니다. ClusterRole metallb-console-admin을 요청하세요.",
   "setup.taken": "값이 다른 오브젝트가 이미 있습니다: {object}",
@@ -182,10 +182,9 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.used": "사용 중입니다.",
   "setup.usedHint": "노드나 다른 호스트가 다음 주소를 사용합니다: {addresses}",
   "setup.partlyChecked": "일부만 확인했습니다.",
-  "setup.partlyCheckedHint":
-    "처음 {count}개 주소에는 응답하는 호스트가 없습니다. 나머지는 확인하지 않았습니다.",
+  "setup.partlyCheckedHint": "처음 {count}개 주소에는 응답하는 호스트가 없습니다.",
   "setup.wrongAs": "라우터와 BGPPeer의 AS 번호가 맞지 않습니다",
-  "setup.editPeer": "BGPPeer {peer} 변경",
+  "setup.editPeer": "BGPPeer {peer} 수정",
   "setup.peerTaken":
     "BGPPeer {peer}에 이 주소가 다른 AS 번호로 이미 설정되어 있습니다. 그 번호를 쓰거나 BGPPeer를 먼저 변경하세요.",
 };

@@ -157,36 +157,25 @@ export function ServiceActions({ service, pools, nodes }: ServiceActionsProps) {
   const form = (action: ServiceRequest["action"], value: string, choices: readonly string[] = []): Child => (
     <ServiceForm request={{ action, namespace, service: name, value }} choices={choices} />
   );
+  const { preferredNode, reserve, announcedAgain } = serviceAnnotations;
+  const button = (label: string, annotations: Record<string, string | null>): Child => (
+    <ChangeButton change={annotate(target, annotations)} label={label} />
+  );
+  const unpin = serviceChange({ action: "pin", namespace, service: name, value: "" }, addresses);
+  const again = announcedAgain.patch(new Date(now()).toISOString());
   return (
     <Section name="actions" title={t("actions.title")}>
       <div class="actions">
-        {others.length === 0 ? null : form("move", "", others)}
-        {otherNodes.length === 0 ? null : form("prefer", "", otherNodes)}
-        {asks.node === undefined ? null : (
-          <ChangeButton
-            change={annotate(target, serviceAnnotations.preferredNode.patch(null))}
-            label={t("actions.unprefer", { node: asks.node })}
-          />
-        )}
+        {others.length > 0 && form("move", "", others)}
+        {otherNodes.length > 0 && form("prefer", "", otherNodes)}
+        {asks.node !== undefined &&
+          button(t("actions.unprefer", { node: asks.node }), preferredNode.patch(null))}
         {form("pin", asks.addresses ?? held)}
-        {asks.addresses === undefined ? null : (
-          <ChangeButton
-            change={serviceChange({ action: "pin", namespace, service: name, value: "" }, addresses)}
-            label={t("actions.unpin")}
-          />
-        )}
-        <ChangeButton
-          change={annotate(target, serviceAnnotations.reserve.patch(asks.isReserved ? null : "true"))}
-          label={t(asks.isReserved ? "actions.unreserve" : "actions.reserve")}
-        />
-        {announcing.length > 0 ? (
-          <ChangeButton
-            change={annotate(target, {
-              [serviceAnnotations.announcedAgain.name]: new Date(now()).toISOString(),
-            })}
-            label={t("actions.announceAgain")}
-          />
-        ) : null}
+        {asks.addresses !== undefined && <ChangeButton change={unpin} label={t("actions.unpin")} />}
+        {asks.isReserved
+          ? button(t("actions.unreserve"), reserve.patch(null))
+          : button(t("actions.reserve"), reserve.patch("true"))}
+        {announcing.length > 0 && button(t("actions.announceAgain"), again)}
       </div>
     </Section>
   );

@@ -1,232 +1,110 @@
 /** @jsxImportSource hono/jsx */
+/** The effects of a change: the counts of the affected Services, the table with a row for each, and the other notes. */
 
 import type { Child } from "hono/jsx";
-import type {
-  Effect,
-  Effects,
-  Layer2Move,
-  RouteEffect,
-  ServiceNote,
-  SessionEffect,
-} from "#core/report/mod.ts";
-import { grouped } from "#core/report/mod.ts";
+import type { Effects, Fate, Layer2Move, ServiceEffect } from "#core/report/mod.ts";
+import { type NoteGroup, sentenceOf } from "../../effect_text.ts";
 import { AnnouncerList, ShareList } from "../parts/announcers.tsx";
-import { MarkLine, Section } from "../parts/blocks.tsx";
-import { Mark, MarkedNotes, type Note, ServiceLink, type Tone } from "../parts/inline.tsx";
+import { Lines } from "../parts/blocks.tsx";
+import { Folded } from "../parts/folded.tsx";
+import { Mark, ServiceLink, type Tone } from "../parts/inline.tsx";
 import { column, ListTable } from "../parts/table.tsx";
 import { t, words } from "../reader.ts";
 
-interface EffectListProps {
-  effects: Effects;
-  /** The page has warnings about the change elsewhere. */
-  hasWarnings: boolean;
-  /** Addresses that are listed one by one, in addition to the Services of `effects`. */
-  moves?: readonly Layer2Move[];
-}
-
-/** What a change would do. It is green only if everything was compared, and nothing changes or is unknown. */
-export function EffectList({ effects, hasWarnings, moves = [] }: EffectListProps) {
-  const { connections = [], totals, more, isPartial, ...lists } = effects;
-  const { unreachable, staying, addresses, announcers, shares, refused, sessions, routes, unknown } = lists;
-  const isEmpty = [moves, ...Object.values(lists)].every((list) => !list?.length);
-  const avoided = moves.flatMap(({ service, whyAvoided: why }) => (why ? { service, why } : []));
-  const doubts = [...unknown.map(words.reason), ...(isPartial ? [t("effects.partial")] : [])];
-  return (
-    <Section name="effects" title={t("effects.title")} class="stack effects">
-      <ServiceNotes
-        tone="critical"
-        title={t("effects.unreachable", { count: totals?.unreachable ?? unreachable.length })}
-        notes={unreachable}
-      />
-      <ServiceNotes
-        tone="warning"
-        title={t("effects.avoided")}
-        notes={grouped(avoided, (note) => JSON.stringify(note)).map(([first]) => first)}
-      />
-      <ServiceNotes
-        tone="warning"
-        title={t("effects.staying", { count: totals?.staying ?? staying.length })}
-        notes={staying}
-      />
-      {isEmpty && !isPartial ? (
-        <MarkLine kind="calm" tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
-      ) : null}
-      <MarkedNotes
-        notes={[
-          ...refused.map(refusedNote),
-          ...doubts.map((text): Note => ["warning", t("effects.unknown"), text]),
-        ]}
-      />
-      <MarkedNotes
-        notes={connections.map(({ areKept, why }) => [
-          areKept ? "good" : "warning",
-          `${t(areKept ? "effects.kept" : "effects.cut")}:`,
-          words.reason(why),
-        ])}
-      />
-      <MarkedNotes
-        notes={lists.replies?.map((why) => ["idle", `${t("effects.replies")}:`, words.reason(why)])}
-      />
-      <EffectTable title={t("effects.moves")} subject={t("column.address")} rows={moves.map(moveRow)} />
-      <EffectTable title={t("effects.sessions")} subject="BGPPeer" rows={sessions.map(sessionRow)} />
-      <EffectTable title={t("effects.routes")} subject="BGPPeer" rows={routes.map(routeRow)} />
-      <EffectTable
-        title={t("effects.addresses")}
-        rows={serviceRows(addresses, (held) => <span class="address">{held.join(", ")}</span>)}
-      />
-      <EffectTable
-        title={t("effects.announcers")}
-        rows={serviceRows(announcers, (nodes) => <AnnouncerList announcers={nodes} />)}
-      />
-      <ShareEffects shares={shares} />
-      {more === 0 ? null : <p class="muted">{t("effects.more", { count: more })}</p>}
-    </Section>
-  );
-}
-
-function refusedNote({ service, why }: ServiceNote): Note {
-  return ["critical", t("effects.refused"), [<ServiceLink service={service} />, `: ${words.reason(why)}`]];
-}
-
-export function ShareEffects({ shares = [] }: Pick<Effects, "shares">) {
-  const rows = shares.map(({ service, before, after }) => ({
-    subject: <ServiceLink service={service} />,
-    before: <ShareList shares={before} />,
-    after: <ShareList shares={after} />,
-  }));
-  return <EffectTable title={t("column.shares")} rows={rows} />;
-}
-
-/** Each reason once, with its Services. */
-function ServiceNotes({ tone, title, notes }: { tone: Tone; title: string; notes: readonly ServiceNote[] }) {
-  if (notes.length === 0) return null;
-  return (
-    <div class="calm notes">
-      <Mark tone={tone} word={title} />
-      {Array.from(
-        Map.groupBy(notes, ({ why }) => words.reason(why)),
-        ([why, all]) => (
-          <div>
-            <p class="services">
-              {all.map(({ service }) => (
-                <ServiceLink service={service} />
-              ))}
-            </p>
-            <p class="muted">{why}</p>
-          </div>
-        ),
-      )}
-    </div>
-  );
-}
-
-interface Row {
-  subject: Child;
-  before: Child;
-  after: Child;
-  /** Below the subject. */
-  note?: string;
-}
-
-function moveRow({ address, service, from, to, whyAvoided }: Layer2Move): Row {
-  return {
-    subject: (
-      <>
-        <span class="address">{address}</span> <ServiceLink service={service} />
-      </>
-    ),
-    before: from,
-    after: whyAvoided ? <Mark tone="warning" word={to} /> : to,
-  };
-}
-
-const sessionTones: Record<SessionEffect["after"], Tone> = {
-  up: "good",
-  down: "critical",
-  none: "idle",
-  unknown: "warning",
+const tones: Record<Fate, Tone> = {
+  unreachable: "critical",
+  refused: "critical",
+  unaddressed: "critical",
+  unannounced: "critical",
+  avoided: "warning",
+  staying: "warning",
+  readdressed: "warning",
+  moved: "info",
+  rerouted: "info",
+  reshared: "info",
+  addressed: "good",
+  announced: "good",
 };
 
-function sessionRow({ peer, nodes, before, after, why }: SessionEffect): Row {
-  const mark = (state: SessionEffect["after"]): Child => (
-    <Mark tone={sessionTones[state]} word={t(`effects.session.${state}`)} />
+export function FateCounts({ services }: { services: readonly ServiceEffect[] }) {
+  const counts = Array.from(
+    Map.groupBy(services, ({ fate }) => fate),
+    ([fate, { length: count }]) => <Mark tone={tones[fate]} word={t(`fate.${fate}`, { count })} />,
   );
-  const named = nodes.length > 3 ? t("nodes.count", { count: nodes.length }) : nodes.join(", ");
-  // An unknown result has its own line above.
-  const note = why && after !== "unknown" ? words.reason(why) : undefined;
-  return {
-    subject: (
-      <>
-        <bdi>{peer}</bdi> <span class="muted">{named}</span>
-      </>
-    ),
-    before: mark(before),
-    after: mark(after),
-    note,
-  };
+  return <>{counts}</>;
 }
 
-function routeRow({ peer, before, after, ...counts }: RouteEffect): Row {
-  const routes = (count: number): string => t("effects.routeCount", { count });
-  const note = (["added", "removed", "changed"] as const)
-    .filter((what) => counts[what] > 0)
-    .map((what) => t(`effects.routes.${what}`, { count: counts[what] }))
-    .join(", ");
-  const left = after === 0 ? <Mark tone="critical" word={routes(0)} /> : routes(after);
-  return { subject: <bdi>{peer}</bdi>, before: routes(before), after: left, note };
-}
+export const rowsMax = 500;
 
-/** A reason is shown once for the rows that follow each other with it. */
-function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) => Child): Row[] {
-  return effects.map(({ service, before, after, why }, index) => ({
-    subject: <ServiceLink service={service} />,
-    before: before.length > 0 ? show(before) : "–",
-    after: after.length > 0 ? show(after) : <Mark tone="critical" word={t("effects.nothing")} />,
-    note: why && why.code !== effects[index - 1]?.why?.code ? words.reason(why) : undefined,
-  }));
-}
-
-/** More rows are folded, so that the change and its button stay in sight. */
-const rowsInSightMax = 8;
-
-function EffectTable({
-  title,
-  subject = t("column.service"),
-  rows,
-}: {
-  title: string;
-  subject?: string;
-  rows: readonly Row[];
-}) {
-  if (rows.length === 0) return null;
-  const folded = rows.slice(rowsInSightMax);
-  const table = (some: readonly Row[], caption: string): Child => (
-    <ListTable<Row>
-      caption={caption}
-      rows={some}
+/** Services with the same reason follow each other, and share one cell for it. */
+export function ServiceTable({ services }: { services: readonly ServiceEffect[] }) {
+  const rows = services
+    .slice(0, rowsMax)
+    .map((one) => ({ ...one, text: one.why && sentenceOf(one.why, words) }));
+  const alike = Map.groupBy(rows, ({ text, service }) => text ?? service);
+  const whyColumn = column.custom<(typeof rows)[number]>(t("effects.why"), "rest", ({ text, service }) => {
+    const group = alike.get(text ?? service) ?? [];
+    return group[0]?.service === service ? (
+      <td class="long" rowspan={group.length}>
+        {text}
+      </td>
+    ) : null;
+  });
+  const hasWhy = rows.some(({ why }) => why);
+  return (
+    <ListTable<(typeof rows)[number]>
+      caption={t("effects.services")}
+      rows={[...alike.values()].flat()}
       columns={[
-        column.header(subject, "rest", (row) => (
-          <>
-            {row.subject}
-            {row.note ? <p class="why">{row.note}</p> : null}
-          </>
-        )),
-        column.text(t("effects.before"), 21, ({ before }) => before),
-        column.text(t("effects.after"), 21, ({ after }) => after),
+        column.header(t("column.service"), 21, ({ service }) => <ServiceLink service={service} />),
+        column.text(t("effects.before"), 17, (row) => stateOf(row, "before")),
+        column.text(t("effects.after"), hasWhy ? 17 : "rest", (row) => stateOf(row, "after")),
+        ...(hasWhy ? [whyColumn] : []),
       ]}
     />
   );
-  const showMore = t("effects.showMore", { count: folded.length });
+}
+
+/** Only what differs between the two sides. */
+function stateOf(
+  { fate, addresses, announcers, shares, moves }: ServiceEffect,
+  side: "before" | "after",
+): Child {
+  const isAfter = side === "after";
+  const isMarked = isAfter && (fate === "unreachable" || fate === "refused" || fate === "staying");
+  const lines = [
+    isMarked && <Mark tone={tones[fate]} word={t(`effects.${fate}`)} />,
+    addresses?.[side].length && <span class="address">{addresses[side].join(", ")}</span>,
+    announcers?.[side].length && <AnnouncerList announcers={announcers[side]} />,
+    shares && fate !== "unreachable" && <ShareList shares={shares[side]} />,
+    ...moves.map(isAfter ? newNode : ({ address, from }) => t("effects.on", { address, node: from })),
+  ].filter(Boolean);
+  if (lines.length > 0) return <Lines items={lines} />;
+  return addresses ? t("effects.noAddress") : announcers ? t("effects.noNode") : "–";
+}
+
+function newNode({ to, whyAvoided }: Layer2Move): Child {
+  return whyAvoided ? <Mark tone="warning" word={to} /> : to;
+}
+
+export function EffectNote({ tone, label, first, others }: NoteGroup) {
   return (
-    <div>
-      <h3>{title}</h3>
-      {table(rows.slice(0, rowsInSightMax), title)}
-      {folded.length === 0 ? null : (
-        <details>
-          <summary>{showMore}</summary>
-          {table(folded, `${title}: ${showMore}`)}
-        </details>
-      )}
+    <div class="effect-note">
+      <dt>
+        <Mark tone={tone} word={label} />
+      </dt>
+      <dd>
+        <Lines items={first} />
+        <Folded details={others} title={t("effects.showMore", { count: others.length })} />
+      </dd>
     </div>
+  );
+}
+
+export function ShareEffects({ shares = [] }: Pick<Effects, "shares">) {
+  return (
+    <ServiceTable
+      services={shares.map((one) => ({ service: one.service, fate: "reshared", shares: one, moves: [] }))}
+    />
   );
 }

@@ -1,134 +1,111 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Owner } from "#core/report/mod.ts";
+import type { Child } from "hono/jsx";
+import { type Layer2Move, type Owner, serviceEffects } from "#core/report/mod.ts";
+import { effectNotes } from "../../effect_text.ts";
 import type { Preview } from "../../ports.ts";
-import { Code, Crumb, Heading, MarkLine, Section } from "../parts/blocks.tsx";
-import { Mark, MarkedNotes, Quoted } from "../parts/inline.tsx";
-import { objectPath } from "../paths.ts";
-import { t } from "../reader.ts";
+import { Heading, MarkLine } from "../parts/blocks.tsx";
+import { Mark } from "../parts/inline.tsx";
+import { t, words } from "../reader.ts";
 import { HiddenFields, RequestId, ShowAgain } from "./change_button.tsx";
-import { EffectList } from "./effects.tsx";
-import { NoteText } from "./refusal.tsx";
+import { EffectNote, FateCounts, rowsMax, ServiceTable } from "./effects.tsx";
 
-export interface PreviewProps {
-  preview: Preview;
-  /** It replaces a preview that the user has confirmed. */
-  isOutdated?: boolean;
-  /** The fields of the form that led here, which Cancel restores. They are absent if a button led here. */
-  input?: Record<string, string>;
+interface PreviewProps extends Pick<Preview, "effects" | "isIneffective"> {
+  /** The title, and the label of the button. */
+  action: string;
+  moves?: readonly Layer2Move[];
+  warnings?: Preview["warnings"];
+  /** The preview replaces one that the user has confirmed. */
+  isOutdated: boolean;
+  isUnchanged?: boolean;
+  isDeletion?: boolean;
+  /** Why the change must be made elsewhere. It replaces the button. */
+  obstacle?: Child;
+  /** `path` writes the fields, and `previewPath` shows this page again. */
+  form: { path: string; previewPath: string; fields: Record<string, string> };
+  /** Where Cancel leads. Without it, Cancel restores the form that led here. */
+  back?: string;
+  /** The change itself, as YAML or as a command. */
+  children: Child;
 }
 
-/** The effects of a change with a button to apply it, or the text to copy if the object has a source elsewhere. */
-export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
-  const { target, owner, warnings, lines, text, effects, outcome, change, isIneffective } = preview;
-  const { kind, name } = target;
-  const isNew = change.what === "create";
-  const back = isNew ? "/configuration" : objectPath(target);
-  const isChanged = change.what === "delete" || lines.some(({ is }) => is !== "same");
-  const textOf = (warning: Preview["warnings"][number]) =>
-    typeof warning === "string" ? <Quoted text={warning} /> : <NoteText note={warning} />;
+/** The preview of every change. The button comes before the lists, so that it is on the first screen however long they are. */
+export function PreviewPage(props: PreviewProps) {
+  const {
+    action,
+    effects,
+    moves,
+    warnings = [],
+    isOutdated,
+    isUnchanged,
+    isIneffective,
+    obstacle,
+    form,
+    back,
+  } = props;
+  const services = serviceEffects(effects, moves);
+  const notes = effectNotes({ effects, warnings }, services, words);
+  const { more, isPartial } = effects;
+  const isHarmful = props.isDeletion || isIneffective || effects.unreachable.length > 0;
+  const unlisted = more + Math.max(0, services.length - rowsMax);
   return (
-    <>
-      <Crumb href={back} label={isNew ? t("configuration.heading") : <bdi>{name}</bdi>} />
-      <Heading title={t(`preview.${change.what === "patch" ? "replace" : change.what}`, { kind, name })} />
-      <div class="stack">
-        {isOutdated ? (
-          <p class="calm" role="alert">
-            <Mark tone="warning" word={t("preview.changed")} />
-          </p>
-        ) : null}
-        {isIneffective ? <MarkLine kind="calm" tone="critical" word={t("preview.ineffective")} /> : null}
-        {owner === undefined ? null : <OwnerNote owner={owner} />}
-        <EffectList effects={effects} hasWarnings={warnings.length > 0} />
-        {warnings.length === 0 ? null : (
-          <Section name="warnings" title={t("preview.warnings")}>
-            <MarkedNotes notes={warnings.map((one) => ["warning", t("severity.warning"), textOf(one)])} />
-          </Section>
-        )}
-        <Section name="diff" title={t("preview.diff")}>
-          {isChanged ? <Diff lines={lines} /> : <p class="calm">{t("preview.same")}</p>}
-        </Section>
-        {owner === undefined ? null : (
-          <Section name="copy" title={t("preview.copy")}>
-            <Code text={text} />
-          </Section>
-        )}
-        <form class="toolbar" method="post" action={owner === undefined ? "/apply" : "/preview"}>
-          <HiddenFields fields={{ change: JSON.stringify(change), outcome, ...input }} />
+    <div class="preview">
+      <Heading title={action} />
+      {isOutdated ? (
+        <p class="calm" role="alert">
+          <Mark tone="warning" word={t("preview.changed")} />
+        </p>
+      ) : null}
+      {obstacle}
+      <div class="effects">
+        <p class="effect">
+          {isIneffective ? <Mark tone="critical" word={t("preview.ineffective")} /> : null}
+          <FateCounts services={services} />
+          {isPartial ? <Mark tone="warning" word={t("effects.partial")} /> : null}
+          {services.length > 0 || isPartial || isIneffective ? null : (
+            <Mark
+              tone={notes.length > 0 ? "idle" : "good"}
+              word={t(isUnchanged ? "preview.same" : "effects.noService")}
+            />
+          )}
+        </p>
+        <form class="toolbar" method="post" action={obstacle ? form.previewPath : form.path}>
+          <HiddenFields fields={form.fields} />
           <RequestId />
-          {isChanged && owner === undefined ? <ApplyButton {...preview} /> : null}
-          {input === undefined ? (
+          {obstacle || isUnchanged ? null : (
+            <button id="confirm" type="submit" class={isHarmful ? "danger" : "primary"}>
+              {isIneffective ? t("action.anyway", { action }) : action}
+            </button>
+          )}
+          {back === undefined ? (
+            <button type="submit" formaction={form.previewPath} name="cancel" value="true">
+              {t("preview.cancel")}
+            </button>
+          ) : (
             <a class="button" href={back}>
               {t("preview.cancel")}
             </a>
-          ) : (
-            <button type="submit" formaction="/preview" name="cancel" value="true">
-              {t("preview.cancel")}
-            </button>
           )}
-          <ShowAgain path="/preview" />
+          <ShowAgain path={form.previewPath} name="again" />
         </form>
+        {notes.length > 0 ? <dl class="effect-notes">{notes.map(EffectNote)}</dl> : null}
       </div>
-    </>
-  );
-}
-
-function ApplyButton({ change, isIneffective }: Preview) {
-  const label =
-    change.what === "delete" ? "preview.delete.do" : isIneffective ? "preview.anyway" : "preview.do";
-  return (
-    <button type="submit" class={label === "preview.do" ? "primary" : "danger"}>
-      {t(label)}
-    </button>
-  );
-}
-
-const signs = { same: " ", added: "+", removed: "−" } as const;
-/** Unchanged lines shown around a change. */
-const context = 3;
-const shownLinesMax = 500;
-
-function Diff({ lines }: { lines: Preview["lines"] }) {
-  const near = [...lines.entries()].filter(([index]) =>
-    lines.slice(Math.max(0, index - context), index + context + 1).some(({ is }) => is !== "same"),
-  );
-  const leftOut = near.slice(shownLinesMax).map(([, { is }]) => is);
-  const count = (wanted: string): number => leftOut.filter((is) => is === wanted).length;
-  return (
-    <>
-      <pre class="diff">
-        {near.slice(0, shownLinesMax).map(([index, line], place) => (
-          <>
-            <DiffLine {...line} />
-            {(near[place + 1]?.[0] ?? lines.length) > index + 1 ? <code class="muted">…</code> : null}
-          </>
-        ))}
-      </pre>
-      {leftOut.length === 0 ? null : (
-        <p class="muted">{t("preview.moreLines", { added: count("added"), removed: count("removed") })}</p>
-      )}
-    </>
-  );
-}
-
-function DiffLine({ text, is }: Preview["lines"][number]) {
-  return (
-    <code data-is={is}>
-      <span aria-hidden="true">{signs[is]} </span>
-      {is === "same" ? null : (
-        <span class="visually-hidden">{t(is === "added" ? "preview.added" : "preview.removed")} </span>
-      )}
-      {text}
-    </code>
+      <ServiceTable services={services} />
+      {unlisted > 0 ? <p>{t("effects.more", { count: unlisted })}</p> : null}
+      {props.children}
+    </div>
   );
 }
 
 /** Shown if the object has a source outside the cluster, where it should be changed. */
-export function OwnerNote({ owner }: { owner: Owner }) {
+export function OwnerNote({
+  owner,
+  hint = "owner.hint",
+}: {
+  owner: Owner;
+  hint?: "owner.hint" | "safeMode.owner";
+}) {
   return (
-    <p class="calm owner">
-      <Mark tone="warning" word={t("owner.title", { by: owner.by })} />{" "}
-      <span>{t("owner.hint", { by: owner.by, name: owner.name })}</span>
-    </p>
+    <MarkLine kind="calm" tone="warning" word={t("owner.title", { ...owner })} text={t(hint, { ...owner })} />
   );
 }

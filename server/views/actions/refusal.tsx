@@ -1,5 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Child } from "hono/jsx";
 import { foreignText } from "../../i18n/foreign_text.ts";
 import type { Change, FieldNote } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
@@ -78,7 +79,7 @@ function valueLines(value: unknown): string {
   ].join("\n");
 }
 
-export function NoteText({ note: { path, why } }: { note: FieldNote }) {
+function NoteText({ note: { path, why } }: { note: FieldNote }) {
   return (
     <span class="quoted">
       {path && (
@@ -103,17 +104,25 @@ export function FieldError({ id, sentences }: { id: string; sentences: readonly 
   );
 }
 
+interface RefusalPageProps extends RefusalProps {
+  change?: Change;
+  /** Where Cancel leads if the change has no object with a page. */
+  back?: string;
+  children?: Child;
+}
+
 /** For a change that came from a button, and so has no form to go back to. */
-export function RefusalPage({ refusal, change }: RefusalProps & { change?: Change }) {
+export function RefusalPage({ refusal, change, back = "/", children }: RefusalPageProps) {
   const ofStored = change?.what === "create" ? undefined : change;
   return (
     <div class="stack">
       <RefusalNote refusal={refusal} />
+      {children}
       <div class="toolbar">
         {ofStored && refusal.opened ? (
           <ChangeButton change={{ ...ofStored, opened: refusal.opened }} label={t("conflict.again")} />
         ) : null}
-        <a class="button" href={ofStored && refusal.code !== "missing" ? objectPath(ofStored.target) : "/"}>
+        <a class="button" href={ofStored && refusal.code !== "missing" ? objectPath(ofStored.target) : back}>
           {t("preview.cancel")}
         </a>
       </div>

@@ -1,16 +1,17 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
 import { safeModeName } from "#core/cluster/mod.ts";
 import type { SafeModeSummary } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { HiddenFields } from "../actions/change_button.tsx";
 import { region } from "../hx.ts";
-import { Lines, MarkLine } from "../parts/blocks.tsx";
+import { Code, Lines, MarkLine, Section } from "../parts/blocks.tsx";
 import { Mark, SpeakerLink } from "../parts/inline.tsx";
 import { column, ListTable } from "../parts/table.tsx";
 import { safeModePath } from "../paths.ts";
 import { may, ownNamespace, t, words } from "../reader.ts";
-import { SafeModeCommand, SafeModeScope } from "./parts.tsx";
 
 /** Whether safe mode is on, the control that changes it, and what the speakers report in it. */
 export function SafeModeRegion({ safeMode }: { safeMode: SafeModeSummary | undefined }): JSX.Element {
@@ -21,14 +22,10 @@ export function SafeModeRegion({ safeMode }: { safeMode: SafeModeSummary | undef
       ) : (
         <MarkLine kind="calm" tone="idle" word={`${t("safeMode.isOff")}.`} text={t("safeMode.hint")} />
       )}
-      <div>
-        <div class="actions">
-          <PreviewButton isOn={!safeMode} />
-        </div>
-        <SafeModeCommand isOn={!safeMode} />
-      </div>
+      <PreviewButton isOn={!safeMode} />
       {safeMode && <KeptTable kept={safeMode.kept} />}
       <SafeModeScope />
+      <SafeModeCommand isOn={!safeMode} />
     </div>
   );
 }
@@ -36,36 +33,30 @@ export function SafeModeRegion({ safeMode }: { safeMode: SafeModeSummary | undef
 /** `isOn` is the state that the button leads to. */
 function PreviewButton({ isOn }: { isOn: boolean }): JSX.Element {
   if (!may(isOn ? "patch" : "delete", { kind: "ConfigMap", name: safeModeName }))
-    return <p class="muted">{t("safeMode.forbidden", { name: safeModeName, namespace: ownNamespace() })}</p>;
+    return <p>{t("safeMode.forbidden", { name: safeModeName, namespace: ownNamespace() })}</p>;
   return (
-    <form class="inline" method="post" action={safeModePath}>
+    <form method="post" action={safeModePath}>
       <HiddenFields fields={{ isOn: String(isOn) }} />
-      <button type="submit">{t(isOn ? "safeMode.enter" : "safeMode.leave")}</button>
+      <button type="submit" class="primary">
+        {t(isOn ? "safeMode.enter" : "safeMode.leave")}
+      </button>
     </form>
   );
 }
 
-function SpeakerProgress({ entered, unfinished, unknown }: SafeModeSummary): JSX.Element {
-  const count = unfinished.length + unknown.length;
-  if (count === 0)
-    return (
-      <MarkLine kind="calm" tone="info" word={t("safeMode.speakers.entered", { count: entered.length })} />
-    );
+function SpeakerProgress(summary: SafeModeSummary): JSX.Element {
+  const outside = (["unfinished", "unknown"] as const).filter((state) => summary[state].length > 0);
+  const count = summary.unfinished.length + summary.unknown.length;
+  const entered = t("safeMode.speakers.entered", { count: summary.entered.length });
   return (
-    <div class="calm notes">
-      <Mark tone="warning" word={t("safeMode.speakers.outside", { count })} />
-      <NodeNote nodes={unfinished} text={t("safeMode.speakers.unfinished")} />
-      <NodeNote nodes={unknown} text={t("safeMode.speakers.unknown")} />
-    </div>
-  );
-}
-
-function NodeNote({ nodes, text }: { nodes: readonly string[]; text: string }): JSX.Element | null {
-  if (nodes.length === 0) return null;
-  return (
-    <div>
-      <NodeLinks nodes={nodes} />
-      <p class="muted">{text}</p>
+    <div class="calm">
+      <Mark
+        tone={count ? "warning" : "info"}
+        word={count ? t("safeMode.speakers.outside", { count }) : entered}
+      />
+      {outside.map((state) => (
+        <p>{[nodeLinks(summary[state]), ": ", t(`safeMode.speakers.${state}`)]}</p>
+      ))}
     </div>
   );
 }
@@ -79,7 +70,7 @@ function KeptTable({ kept }: Pick<SafeModeSummary, "kept">): JSX.Element {
       empty={<p class="calm">{t("safeMode.kept.none")}</p>}
       columns={[
         column.header(t("safeMode.kept.feature"), 12, ({ feature }) => feature),
-        column.long(t("safeMode.kept.nodes"), "rest", ({ nodes }) => <NodeLinks nodes={nodes} />),
+        column.long(t("safeMode.kept.nodes"), "rest", ({ nodes }) => nodeLinks(nodes)),
         column.long(t("safeMode.kept.tables"), 17, ({ tables }) =>
           tables.length > 0 ? <Lines items={tables.map((name) => <code>{name}</code>)} /> : "–",
         ),
@@ -90,6 +81,38 @@ function KeptTable({ kept }: Pick<SafeModeSummary, "kept">): JSX.Element {
   );
 }
 
-function NodeLinks({ nodes }: { nodes: readonly string[] }): JSX.Element {
-  return <p>{nodes.map((node, index) => [index > 0 && ", ", <SpeakerLink node={node} />])}</p>;
+function nodeLinks(nodes: readonly string[]): Child {
+  return nodes.map((node, index) => [index > 0 && ", ", <SpeakerLink node={node} />]);
+}
+
+/** The command that has the same effect as the console's button. */
+export function SafeModeCommand({ isOn }: { isOn: boolean }): JSX.Element {
+  return (
+    <Section name="command" title={t("safeMode.command")}>
+      <Code
+        text={shell`kubectl ${isOn ? "create" : "delete"} configmap ${safeModeName} -n ${ownNamespace()}`}
+      />
+    </Section>
+  );
+}
+
+const scope = {
+  off: ["off.checks", "off.cordons", "off.failover", "off.forwarding", "off.pods"],
+  stays: ["stays.metallb", "stays.features", "stays.annotations"],
+} as const;
+
+export function SafeModeScope(): JSX.Element {
+  return (
+    <div class="columns">
+      {(["off", "stays"] as const).map((name) => (
+        <Section name={name} title={t(`safeMode.${name}.title`)}>
+          <ul class="calm sentences">
+            {scope[name].map((what) => (
+              <li>{t(`safeMode.${what}`)}</li>
+            ))}
+          </ul>
+        </Section>
+      ))}
+    </div>
+  );
 }

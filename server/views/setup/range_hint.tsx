@@ -3,6 +3,7 @@
 import type { Reason } from "#core/reason/mod.ts";
 import type { RangeCheck, Suggestion } from "../../ports.ts";
 import { MarkLine } from "../parts/blocks.tsx";
+import type { Tone } from "../parts/inline.tsx";
 import { t, words } from "../reader.ts";
 
 /** Makes the field of the layer 2 addresses check what is typed into it. */
@@ -25,17 +26,13 @@ export function RangeHint({
   suggestion: { subnet, range },
   ...checked
 }: RangeProps & { suggestion: Suggestion }) {
+  const inSubnet =
+    subnet && (range ? t("setup.inSubnet", { subnet, range }) : t("setup.noneFree", { subnet }));
+  const advice = inSubnet ?? t("setup.addressesLayer2");
   return (
     <>
       <RangeResult {...checked} />
-      {subnet === undefined ? (
-        <p>{t("setup.addressesLayer2")}</p>
-      ) : range === undefined ? (
-        <p>{t("setup.noneFree", { subnet })}</p>
-      ) : (
-        <p>{t("setup.inSubnet", { subnet, range })}</p>
-      )}
-      <p>{t("setup.dhcp")}</p>
+      <p>{`${advice} ${t("setup.dhcp")}`}</p>
     </>
   );
 }
@@ -51,19 +48,11 @@ export function RangeResult({ range, check, whyInvalid }: RangeProps & { whyInva
 }
 
 function Verdict({ range, checkedBy: node, used, onlyFirst: count }: RangeCheck & { range: string }) {
-  if (node === undefined)
-    return <MarkLine tone="warning" word={t("setup.unchecked")} text={t("setup.uncheckedHint")} />;
+  const line = (tone: Tone, word: string, text: string) => <MarkLine {...{ tone, word, text }} />;
+  if (node === undefined) return line("warning", t("setup.unchecked"), t("setup.uncheckedHint"));
   if (used.length > 0)
-    return (
-      <MarkLine
-        tone="critical"
-        word={t("setup.used")}
-        text={t("setup.usedHint", { addresses: used.join(", ") })}
-      />
-    );
+    return line("critical", t("setup.used"), t("setup.usedHint", { addresses: used.join(", ") }));
   if (count !== undefined)
-    return (
-      <MarkLine tone="idle" word={t("setup.partlyChecked")} text={t("setup.partlyCheckedHint", { count })} />
-    );
-  return <MarkLine tone="good" word={t("setup.checked")} text={t("setup.checkedHint", { node, range })} />;
+    return line("idle", t("setup.partlyChecked"), t("setup.partlyCheckedHint", { count }));
+  return line("good", t("setup.checked"), t("setup.checkedHint", { node, range }));
 }

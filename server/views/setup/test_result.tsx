@@ -6,7 +6,7 @@ import { shell } from "#core/shell/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import { RequestId, slowForm } from "../actions/change_button.tsx";
 import type { Finding } from "../diagnostics.tsx";
-import { Code } from "../parts/blocks.tsx";
+import { Code, Section } from "../parts/blocks.tsx";
 import { Clock, Mark, QuotedLine } from "../parts/inline.tsx";
 import { editPath, poolPath } from "../paths.ts";
 import { ProblemCards } from "../problems.tsx";
@@ -55,16 +55,12 @@ export function TestPage({ pool, test, routers, problems }: TestProps) {
           <a class="button" href={poolPath(pool)}>
             {t("setup.toPool")}
           </a>
-          <a class="button" href="/">
-            {t("nav.overview")}
-          </a>
         </div>
       </div>
       {routers.map((side) => (
-        <section>
-          <h2>{t("router.title", { peer: side.peer })}</h2>
+        <Section name={`router-${side.peer}`} title={t("router.title", { peer: side.peer })}>
           <RouterTexts side={side} />
-        </section>
+        </Section>
       ))}
     </div>
   );
@@ -154,7 +150,7 @@ const routers = [
 export function RouterTexts({ side }: { side: RouterSide }) {
   return (
     <>
-      <p class="muted lead">
+      <p class="lead">
         {t("router.hint")} {side.hasPassword ? t("router.password") : null}
       </p>
       <div class="routers">

@@ -69,7 +69,7 @@ describe.skipIf(lacking !== undefined)(`a read-only console${lacking ? ` (needs 
   });
 
   test("an administrator has the button and the change that the viewers must not have", async () => {
-    expect((await admin.open("/services/shop/cart")).text).toContain("Pin address");
+    expect((await admin.open("/services/shop/cart")).text).toContain("Keep this address");
     expect((await admin.open("/preview", pin)).status).toBe(200);
   });
 
@@ -91,7 +91,7 @@ describe.skipIf(lacking !== undefined)(`a read-only console${lacking ? ` (needs 
 
     const page = await viewer.open("/services/shop/cart");
     expect(page.status).toBe(200);
-    expect(page.text).not.toContain("Pin address");
+    expect(page.text).not.toContain("Keep this address");
     expect((await viewer.open("/apply", pin)).status).toBe(403);
     expect(await storedCart()).not.toContain("loadBalancerIPs");
 

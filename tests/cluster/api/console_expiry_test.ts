@@ -61,7 +61,7 @@ describe.skipIf(lacking !== undefined)(`an expiring token${lacking ? ` (needs ${
     await page.goto(`${origin}/configuration/edit/IPAddressPool/first`);
     await page.getByRole("textbox", { name: "Address ranges" }).fill("192.0.2.0/27");
     await press("Preview");
-    await page.getByRole("button", { name: "Apply" }).waitFor();
+    await page.getByRole("button", { name: "Save pool first" }).waitFor();
     await plane.audit.intend(/: 401/);
     await eventually(
       "the token has expired",
@@ -71,19 +71,19 @@ describe.skipIf(lacking !== undefined)(`an expiring token${lacking ? ` (needs ${
       1_000,
     );
 
-    await press("Apply");
+    await press("Save pool first");
     await page.getByText("Your login has expired").waitFor();
     expect(await storedRange()).toBe("192.0.2.0/28");
     await page.getByLabel("New token").fill(await kubectl("create token admin"));
     await press("Renew the login");
     await page.locator("#expired").waitFor({ state: "hidden" });
-    await page.getByRole("button", { name: "Apply" }).dblclick();
+    await page.getByRole("button", { name: "Save pool first" }).dblclick();
     await page.getByRole("status").getByText("Saved").waitFor();
     expect(await storedRange()).toBe("192.0.2.0/27");
 
     await page.goto(`${origin}/history`);
     await press("Undo: IPAddressPool first");
-    await press("Apply");
+    await press("Change addresses of pool first");
     await page.getByRole("status").getByText("Saved").waitFor();
     expect(await storedRange()).toBe("192.0.2.0/28");
   });

@@ -60,7 +60,7 @@ describe.skipIf(lacking !== undefined)(`the console's forms${lacking ? ` (needs 
     ["/pools/first", "Edit: first", ["admin", "local", "named"]],
     ["/pools/other", "Edit: other", ["admin", "local"]],
     ["/pools/first", "Delete: first", ["admin", "local"]],
-    ["/services/default/web", "Pin address", ["admin", "tenant"]],
+    ["/services/default/web", "Keep this address", ["admin", "tenant"]],
   ])("%s has %s for those who may", async (path, control, allowed) => {
     const offered: string[] = [];
     for (const [name, user] of Object.entries(users)) {

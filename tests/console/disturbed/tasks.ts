@@ -35,7 +35,7 @@ async function annotationOf(object: ReturnType<typeof stored>, name: string) {
   return (await object)?.metadata.annotations?.[`metallb.io/${name}`];
 }
 
-const saved = { commit: "Apply", says: "Saved" };
+const saved = (commit: string) => ({ commit, says: "Saved" });
 
 export const tasks: Record<string, { routes: string[]; prepare: Preparation }> = {
   "edit a BGPPeer": {
@@ -47,7 +47,11 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
         spec: { myASN: 64512, peerASN: 64513, peerAddress: `198.51.100.${n}` },
       });
       return {
-        ...{ path: `/configuration/edit/BGPPeer/${name}`, preview: "Preview", ...saved },
+        ...{
+          path: `/configuration/edit/BGPPeer/${name}`,
+          preview: "Preview",
+          ...saved(`Save BGPPeer ${name}`),
+        },
         input: { "#field-spec-peerASN": "64999" },
         isStored: async () => (await stored(cluster, "bgpPeers", name)).spec.peerASN === 64999,
       };
@@ -56,7 +60,8 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
   "create a pool": {
     routes: ["/preview", "/apply"],
     prepare: async (cluster, n) => ({
-      ...{ path: "/configuration/new/IPAddressPool", preview: "Preview", commit: "Apply", says: "Created" },
+      ...{ path: "/configuration/new/IPAddressPool", preview: "Preview" },
+      ...{ commit: `Create pool new-${n}`, says: "Created" },
       input: { "#field-metadata-name": `new-${n}`, "#field-spec-addresses": `10.1.${n}.0/28` },
       isStored: () => stored(cluster, "ipAddressPools", `new-${n}`),
     }),
@@ -66,7 +71,7 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
     async prepare(cluster, n) {
       await cluster.pool(`old-${n}`, [`10.2.${n}.0/28`], { autoAssign: false });
       return {
-        ...{ path: `/pools/old-${n}`, preview: /^Delete: /, commit: "Delete", says: "Deleted" },
+        ...{ path: `/pools/old-${n}`, preview: /^Delete: /, commit: `Delete pool old-${n}`, says: "Deleted" },
         isStored: async () => !(await stored(cluster, "ipAddressPools", `old-${n}`)),
       };
     },
@@ -79,7 +84,7 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
         ...{
           path: "/history",
           preview: `Undo: IPAddressPool undone-${n}`,
-          commit: "Delete",
+          commit: `Delete pool undone-${n}`,
           says: "Deleted",
         },
         isStored: async () => !(await stored(cluster, "ipAddressPools", `undone-${n}`)),
@@ -89,7 +94,8 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
   "reserve an address": {
     routes: ["/reserve", "/apply"],
     prepare: async (cluster, n) => ({
-      ...{ path: "/pools/first", preview: "Preview", ...saved },
+      ...{ path: "/pools/first", preview: "Preview" },
+      ...saved(`Reserve 192.0.2.${100 + n} for shop/web-${n}`),
       input: { "#reserve-address": `192.0.2.${100 + n}`, "#reserve-for": `shop/web-${n}` },
       isStored: async () =>
         (await annotationOf(stored(cluster, "ipAddressPools", "first"), "reservations")).includes(
@@ -104,7 +110,8 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
       await eventually("it has an address", async () => (await cluster.addressesOf(`pinned-${n}`))[0]);
       const address = `192.0.2.${180 + n}`;
       return {
-        ...{ path: `/services/default/pinned-${n}`, input: { "#pin-address": address }, ...saved },
+        ...{ path: `/services/default/pinned-${n}`, input: { "#pin-address": address } },
+        ...saved(`Give default/pinned-${n} the address ${address}`),
         preview: "#pin-address-form",
         isStored: async () =>
           (await annotationOf(cluster.getService(`pinned-${n}`), "loadBalancerIPs")) === address,
@@ -114,7 +121,8 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
   "create a Service": {
     routes: ["/preview", "/apply"],
     prepare: async (cluster, n) => ({
-      ...{ path: "/playground", preview: /^Create it/, commit: "Apply", says: "Created" },
+      ...{ path: "/playground", preview: /^Create this/ },
+      ...{ commit: `Create Service default/tried-${n}`, says: "Created" },
       input: { "#field-metadata-name": `tried-${n}` },
       isStored: () => stored(cluster, "services", `tried-${n}`, "default"),
     }),
@@ -125,7 +133,7 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
       const annotations = { "metallb.io/drain": null };
       await cluster.client.patch(resources.nodes, { name: "node1" }, "merge", { metadata: { annotations } });
       return {
-        ...{ path: "/speakers/node1", preview: /^Drain/, ...saved },
+        ...{ path: "/speakers/node1", preview: /^Drain/, ...saved("Drain node1") },
         isStored: () => annotationOf(stored(cluster, "nodes", "node1"), "drain"),
       };
     },
@@ -145,7 +153,12 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
   "set up addresses": {
     routes: ["/setup"],
     prepare: async (cluster, n) => ({
-      ...{ path: "/setup", commit: "Create and test", says: `Pool guided-${n} is in effect`, writes: 2 },
+      ...{
+        path: "/setup",
+        commit: "Create the pool and test it",
+        says: `Pool guided-${n} is in effect`,
+        writes: 2,
+      },
       input: { "#setup-addresses": `10.4.${n}.0/28`, "#setup-pool": `guided-${n}` },
       isStored: () => stored(cluster, "ipAddressPools", `guided-${n}`),
     }),
