@@ -24,7 +24,7 @@ import { offNodes } from "./off_nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
 const busiestShown = 20;
-const announcedShown = 20;
+const announcedShown = 12;
 
 export function speakerRows(state: ClusterState): SpeakerRow[] {
   return state.speakers
@@ -65,13 +65,12 @@ function announcedBy(report: SpeakerState | undefined): SpeakerDetail["announced
   if (!report) return undefined;
   const addresses = ownAnnouncements(report)
     .slice(0, announcedShown)
-    .map(({ address, services, since }) => ({
+    .map(({ address, services }) => ({
       address,
       protocol: "layer2" as const,
       services: [...services],
-      since,
     }));
-  const routes = report.routes.slice(0, announcedShown).map(({ prefix, services, since }) => ({
+  const routes = report.routes.slice(0, announcedShown).map(({ prefix, services }) => ({
     address: prefix,
     protocol: "bgp" as const,
     services: [...services],

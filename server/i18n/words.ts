@@ -52,6 +52,8 @@ function wordsOf(language: Language): Words {
   const messages: Record<MessageKey, string> = language === "ko" ? messagesKo : messagesEn;
   const reasons = language === "ko" ? reasonsKo : reasonTexts;
   const number = numberFormats[language].format;
+  /** The messages without placeholders, which are most of a page. */
+  const labels = new Map<MessageKey, string>();
   const sentence = (template: string, why: Reason): string => {
     const cause = causeIn(why);
     const params: Reason["params"] = {
@@ -68,7 +70,10 @@ function wordsOf(language: Language): Words {
   const causeTemplate = (why: Reason): string => rowOf(why)?.text[language] ?? reasons[why.code];
   return {
     language,
-    t: (key, ...values) => fill(messages[key], shown(values[0] ?? {}, number)),
+    t: (key, ...[values]) =>
+      values
+        ? fill(messages[key], shown(values, number))
+        : labels.getOrInsertComputed(key, () => fill(messages[key], {})),
     reason: (why) => sentence(reasons[why.code], why),
     cause: (why) => sentence(causeTemplate(why), why),
     headline: (why) => sentence(firstAndRest(causeTemplate(why))[0], why),

@@ -165,7 +165,6 @@ function Announcements({ speaker }: { speaker: SpeakerDetail }) {
           column.long(t("nav.services"), "rest", ({ services }) => (
             <Lines items={services.map((service) => <ServiceLink service={service} />)} />
           )),
-          column.number(t("layer2.since"), 10, ({ since }) => <Age at={since} />),
         ]}
       />
       {hidden > 0 && announced.length > 0 && (

@@ -58,6 +58,7 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
       "the controller knows the task's objects",
       async () => {
         await page.goto(site.origin + task.path);
+        await openActions();
         return await button(task.preview ?? task.commit).isVisible();
       },
       10_000,
@@ -67,8 +68,15 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
     return task;
   }
 
+  /** A Service's forms are in a menu, which closes at a click elsewhere. */
+  async function openActions(): Promise<void> {
+    const closed = page.locator("#more-actions:not([open]) > summary");
+    if ((await closed.count()) > 0) await closed.click();
+  }
+
   async function openPreview({ preview }: Task): Promise<void> {
     if (preview === undefined) return;
+    await openActions();
     await button(preview).click();
     await page.locator("main [name=outcome]").waitFor({ state: "attached" });
   }

@@ -203,6 +203,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
 
     test("the short forms keep their input, and show errors at their fields", async () => {
       await page.goto(`${origin}/services/default/web`);
+      await page.getByText("Change address or node").click();
       const pin = page.getByLabel("Keep this address");
       await pin.fill("192.0.2");
       await pin.press("Enter");
@@ -230,6 +231,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
 
     test("Back keeps the address that was to be pinned", async () => {
       await page.goto(`${origin}/services/default/web`);
+      await page.getByText("Change address or node").click();
       const pin = page.getByLabel("Keep this address");
       await pin.fill("192.0.2.14");
       await pin.press("Enter");

@@ -202,7 +202,7 @@ describe("the history of changes", () => {
     await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
     await eventually("the outage", async () => (await edits())[0].outages);
     const text = await get("/history", "tenant");
-    expect(seen(text)).toMatch(/Pinned default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/);
+    expect(seen(text)).toMatch(/Address kept default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/);
     const all =
       text + (await get("/api/v1/history", "tenant")) + (await get("/api/v1/history.csv", "tenant"));
     for (const name of [

@@ -129,6 +129,7 @@ describe.skipIf(lacking !== undefined)(
     /** A Service gets another address from its page. */
     async function pinAddress(): Promise<void> {
       await page.goto(`${origin()}/services/default/metallb-demo`);
+      await page.getByText("Change address or node").click();
       await page.getByLabel("Keep this address").fill("192.168.1.244");
       await shoot("service");
       await page.getByLabel("Keep this address").press("Enter");
@@ -137,6 +138,7 @@ describe.skipIf(lacking !== undefined)(
         .waitFor();
       await apply();
       await page.getByText("192.168.1.244").first().waitFor();
+      await page.getByText("Change address or node").click();
       await page.getByRole("button", { name: "Allow any address" }).waitFor();
     }
 

@@ -127,13 +127,12 @@ export const speakerDetailSchema = v.object({
   ),
   announced: v.optional(
     about(
-      "The first 20 of its layer 2 addresses, and the first 20 of its routes",
+      "The first 12 of its layer 2 addresses, and the first 12 of its routes",
       v.array(
         v.object({
           address: about("An address or a prefix", text),
           protocol,
           services: texts,
-          since: instant,
         }),
       ),
     ),
