@@ -63,20 +63,17 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
 
 function announcedBy(report: SpeakerState | undefined): SpeakerDetail["announced"] {
   if (!report) return undefined;
-  const addresses = ownAnnouncements(report)
-    .slice(0, announcedShown)
-    .map(({ address, services }) => ({
-      address,
-      protocol: "layer2" as const,
-      services: [...services],
-    }));
-  const routes = report.routes.slice(0, announcedShown).map(({ prefix, services }) => ({
-    address: prefix,
-    protocol: "bgp" as const,
+  const row = (protocol: "layer2" | "bgp", address: string, services: readonly string[]) => ({
+    address,
+    protocol,
     services: [...services],
-    since,
-  }));
-  return [...addresses, ...routes].sort((a, b) => compareNames(a.address, b.address));
+  });
+  const addresses = ownAnnouncements(report).slice(0, announcedShown);
+  const routes = report.routes.slice(0, announcedShown);
+  return [
+    ...addresses.map(({ address, services }) => row("layer2", address, services)),
+    ...routes.map(({ prefix, services }) => row("bgp", prefix, services)),
+  ].sort((a, b) => compareNames(a.address, b.address));
 }
 
 function ownAnnouncements({ announcements }: SpeakerState): SpeakerState["announcements"] {

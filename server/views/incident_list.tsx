@@ -149,7 +149,7 @@ function IncidentLanes({ lanes: { all, nodes, services, hidden }, query, isUnche
           return (
             <>
               <line x1={x} x2={x} y2="5" />
-              <text x={x} y="18" text-anchor={age === 0 ? "end" : percent < 5 ? "start" : "middle"}>
+              <text x={x} y="18" text-anchor={age === 0 ? "end" : percent < 10 ? "start" : "middle"}>
                 {age === 0 ? t("timeline.now") : t("timeline.ago", { duration: words.duration(age) })}
               </text>
             </>

@@ -77,7 +77,7 @@ function NoServices({ query }: { query: ServiceQuery }) {
 }
 
 const columns = (): Column[] => [
-  { label: t("column.state"), sort: "state", width: 11 },
+  { label: t("column.state"), sort: "state", width: 12 },
   { label: t("column.service"), sort: "name" },
   { label: t("column.address"), sort: "address", width: 11 },
   { label: t("column.pool"), sort: "pool", width: 8 },

@@ -58,9 +58,9 @@ onCluster("the first five minutes", { rights: "default" }, () => {
       const text = seen(await browse("/history"));
       return /Drain ended node3/.test(text) && text;
     });
-    expect(history).toContain("Drained node3 with kubectl-annotate");
+    expect(history).toContain("Drained node3 With kubectl-annotate");
     expect(history).toContain(
-      "IPAddressPool/first-pool by system:serviceaccount:metallb-system:metallb-console",
+      "IPAddressPool/first-pool By system:serviceaccount:metallb-system:metallb-console",
     );
   });
 

@@ -38,7 +38,17 @@ const limits = {
 /** The faults of the page as it is shown now, one for each kind and place. Touch targets count only with `pointer: coarse`. */
 export function layoutFaults(page: Page): Promise<LayoutFault[]> {
   const checks = [overlaps, cutTexts, widePage, wrappedHeader, smallTargets];
-  const helpers = [isShown, isForScreenReaders, shownPieces, clipsOf, visiblePart, layerOf, isInSentence, nameOf, textOf];
+  const helpers = [
+    isShown,
+    isForScreenReaders,
+    shownPieces,
+    clipsOf,
+    visiblePart,
+    layerOf,
+    isInSentence,
+    nameOf,
+    textOf,
+  ];
   return page.evaluate(`(() => {
     const limits = ${JSON.stringify(limits)};
     const knownClips = new Map();
@@ -147,7 +157,8 @@ function isShown(element: Element): boolean {
 /** The class `visually-hidden` clips an element to nothing, and so do the rules that hide a table's head on a narrow screen. */
 function isForScreenReaders(element: Element | null): boolean {
   if (!element) return false;
-  return getComputedStyle(element).clipPath === "inset(50%)" || isForScreenReaders(element.parentElement);
+  if (element.matches(".visually-hidden") || getComputedStyle(element).clipPath === "inset(50%)") return true;
+  return isForScreenReaders(element.parentElement);
 }
 
 function shownPieces(): Piece[] {

@@ -135,8 +135,8 @@ describe("the history of changes", () => {
       2,
     ]);
     const [second, first] = await entries("group=configuration");
-    expect(seen(second)).toContain("with kubectl-label");
-    expect(seen(first)).toContain("by the-admin spec.addresses + after: 192.0.2.32/28 Undo");
+    expect(seen(second)).toContain("With kubectl-label");
+    expect(seen(first)).toContain("By the-admin spec.addresses + after: 192.0.2.32/28 Undo");
     await recorded(() => undo(first));
     expect(await stored(pools, "first")).toMatchObject({
       metadata: {
@@ -202,7 +202,9 @@ describe("the history of changes", () => {
     await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
     await eventually("the outage", async () => (await edits())[0].outages);
     const text = await get("/history", "tenant");
-    expect(seen(text)).toMatch(/Address kept default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/);
+    expect(seen(text)).toMatch(
+      /Address kept default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/,
+    );
     const all =
       text + (await get("/api/v1/history", "tenant")) + (await get("/api/v1/history.csv", "tenant"));
     for (const name of [

@@ -4,7 +4,7 @@ export const en = {
   "history.period": "Period",
   "history.always": "Any time",
   "history.none": "Nothing is recorded.",
-  "history.by": "By {user}",
+  "history.by": "by {user}",
   "history.lasting": "Kept on disk: the last {days} days, up to {count} entries.",
   "history.memory":
     "Kept in memory until the controller restarts: the last {days} days, up to {count} entries. A volume keeps it longer.",

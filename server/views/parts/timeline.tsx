@@ -9,6 +9,7 @@ import { Section } from "./blocks.tsx";
 import { Folded } from "./folded.tsx";
 import { EditDetails } from "./history_edit.tsx";
 import { Ago, Clock, Mark, Quoted, QuotedLine, Sentence, ServiceLink, type Tone } from "./inline.tsx";
+import { Prose } from "./prose.tsx";
 
 /** Red is for what is down now. */
 const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
@@ -191,15 +192,14 @@ function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
 
 function Cause({ row: { why, text, user, manager } }: { row: HistoryRow }) {
   if ((why ?? text ?? user ?? manager) === undefined) return null;
+  const isToolNamed = manager !== undefined && (user === undefined || manager !== "metallb-console");
+  const author = [user && t("history.by", { user }), isToolNamed && t("history.with", { manager })];
   return (
     <>
       <p>
         {why && <Sentence text={words.headline(why)} />}
         {text === undefined ? null : <Quoted text={text} />}
-        {user === undefined ? null : t("history.by", { user })}
-        {manager === undefined || (user !== undefined && manager === "metallb-console")
-          ? null
-          : ` ${t("history.with", { manager })}`}
+        <Prose text={author.filter(Boolean).join(" ")} />
       </p>
       <Folded details={why ? words.details(why) : []} />
     </>
