@@ -69,6 +69,7 @@ describe.skipIf(lacking !== undefined)(`behind a proxy${lacking ? ` (skipped: ${
     await eventually("it has an address", async () => (await cluster.addressesOf(name))[0]);
     await page.getByRole("link", { name }).first().click();
     await page.waitForURL(`${base}/services/default/${name}`);
+    await page.getByText("Change address or node").click();
     await page.getByLabel("Keep this address").press("Enter");
     await page.locator('form[action$="/apply"] button.primary').click();
     await page.waitForURL(`${base}/services/default/${name}?done=*`);

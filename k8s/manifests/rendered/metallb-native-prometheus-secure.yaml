@@ -2721,7 +2721,6 @@ spec:
   selector:
     app: metallb
     component: controller
-  sessionAffinity: ClientIP
   type: ClusterIP
 ---
 apiVersion: v1

@@ -2675,7 +2675,6 @@ spec:
   selector:
     app: metallb
     component: controller
-  sessionAffinity: ClientIP
   type: ClusterIP
 ---
 apiVersion: v1

@@ -2632,7 +2632,6 @@ spec:
   selector:
     app: metallb
     component: controller
-  sessionAffinity: ClientIP
   type: ClusterIP
 ---
 apiVersion: v1

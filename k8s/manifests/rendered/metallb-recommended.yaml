@@ -2679,7 +2679,6 @@ spec:
   selector:
     app: metallb
     component: controller
-  sessionAffinity: ClientIP
   type: ClusterIP
 ---
 apiVersion: v1
