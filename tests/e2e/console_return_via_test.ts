@@ -39,6 +39,7 @@ describe.skipIf(lacking !== undefined)(
       await preview("peer");
       await page.getByText("leave by these BGPPeers while their sessions are up: router").waitFor();
       await page.getByRole("button", { name: "Save pool bgp-pool" }).click();
+      await page.locator("#policies > summary").click();
       await page.getByText("replies leave by 192.168.1.1 (router) on node1, node2, node3").waitFor();
       await page.goto(`${origin}/bgp/router`);
       await page
