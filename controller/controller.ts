@@ -110,11 +110,11 @@ async function start(
     secureMetricsPort: servers.secureMetricsPort,
     async stop() {
       if (ended.signal.aborted) return;
-      const flushed = Promise.allSettled([
-        features.call("events", (recorder) => recorder.flush()),
-        features.call("incidents", (recorder) => recorder.flush()),
-        features.call("history", (recorder) => recorder.flush()),
-      ]);
+      const flushed = Promise.all(
+        (["events", "incidents", "history"] as const).map((name) =>
+          features.call(name, (recorder) => recorder.flush())?.catch((error) => features.fail(name, error)),
+        ),
+      );
       await Promise.race([flushed, Bun.sleep(flushMaxMs)]);
       await leadership.stop();
       ended.abort();

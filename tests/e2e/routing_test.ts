@@ -218,9 +218,9 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     const expected = [
       `Installed 172.30.1.0/24 ${frrAt} node1, node2, node3`,
       "Refused 172.31.0.0/24 metallb.io/accept-routes does not match it",
-      "Refused 192.168.1.0/25 it would take traffic for 192.168.1.0/24, a network of the node",
-      "Refused 10.96.0.0/24 it would take traffic for the cluster IPs in 10.96.0.0/24",
-      "Refused 0.0.0.0/0 the node already has a route for it",
+      "Refused 192.168.1.0/25 It would take traffic for 192.168.1.0/24, a network of the node",
+      "Refused 10.96.0.0/24 It would take traffic for the cluster IPs in 10.96.0.0/24",
+      "Refused 0.0.0.0/0 The node already has a route for it",
       "MED 50",
     ];
     await eventually("the page has all of it", async () => {
