@@ -1,8 +1,8 @@
 /** The words of the forecast, for the console and the commands. */
 
-import type { ReasonCode } from "#core/reason/mod.ts";
 import type { FailureCost, Forecast, ForecastCause, NodeForecast } from "#core/report/mod.ts";
 import { forecastLengths } from "#core/report/shapes/mod.ts";
+import { exclusionRemedyKey } from "./i18n/exclusion_remedies.ts";
 import type { Words } from "./i18n/mod.ts";
 
 const rowsShownMax = 10;
@@ -113,38 +113,12 @@ function remediesOf(costs: readonly FailureCost[], words: Words): ForecastText["
   return Array.from(commandsByText, ([text, commands]) => ({ text, commands: [...commands] }));
 }
 
-/** The remedy for each reason for which the election, or BGP, keeps a node from announcing. */
-const exclusionRemedies = {
-  "announce.node-excluded": "label",
-  "announce.node-network-unavailable": "network-unavailable",
-  "announce.node-not-selected": "selectors",
-  "announce.no-local-endpoints": "local",
-  "announce.endpoint-terminating": "local",
-  "announce.speaker-absent": "speaker",
-  "announce.speaker-other-class": "class",
-  "announce.address-of-node": "node-address",
-  "announce.no-matching-interface": "interfaces",
-  "announce.no-usable-interface": "no-interface",
-  "announce.no-link-local": "no-interface",
-  "announce.no-connected-route": "subnet",
-  "announce.not-connected": "subnet",
-  "announce.not-delivering": "delivery",
-  "announce.service-not-delivered": "delivery",
-  "announce.local-pref-conflict": "conflict",
-  "announce.steering-conflict": "conflict",
-  "state.no-peer": "peer",
-  "bgp.session-down": "session",
-  "bgp.session-failing": "session",
-  "bgp.other-as": "session",
-} as const satisfies Partial<Record<ReasonCode, string>>;
-
 function remedyTexts({ cause, storage, excluded = [] }: FailureCost, words: Words): string[] {
   if (storage === "persistent") return [words.t("forecast.remedy.storage")];
   if (excluded.length === 0) return [forecastRemedy(cause, words) ?? []].flat();
-  return excluded.map(({ code, nodes }) => {
-    const name = exclusionRemedies[code as keyof typeof exclusionRemedies] ?? "other";
-    return words.t(`forecast.excluded.${name}`, { nodes });
-  });
+  return excluded.map(({ code, nodes }) =>
+    words.t(exclusionRemedyKey(code) ?? "forecast.excluded.other", { nodes }),
+  );
 }
 
 function costText(

@@ -1,5 +1,5 @@
 /** The words of a problem, for its card and for `metallb status`. */
-import { type ProblemCode, problemTable } from "#core/problem/mod.ts";
+import { type ProblemCode, problemTable, seeExplain } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { Problem, ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
@@ -28,9 +28,10 @@ export function effectTexts({ effect }: Problem, { t }: Words): string[] {
   );
 }
 
-/** The remedy of a Service's problem, unless it needs values of another Service. */
+/** The remedy that stands in a Service's explanation, unless it needs values of another Service, or only leads to that explanation. */
 export function serviceRemedy(problem: ServiceDetail["problem"], words: Words): string | undefined {
   const remedy = problem && words.remedy(problem);
+  if (remedy === seeExplain[words.language]) return undefined;
   return remedy && (problem.why || !hasPlaceholder(remedy)) ? remedy : undefined;
 }
 

@@ -32,3 +32,11 @@ test("a Service's summary is followed by the remedy, but never by one without it
   expect(serviceRemedy(problem, en)).toBe(problemTable["conflict.two-nodes"].remedy.en);
   expect(serviceRemedy({ code: "service.stuck-in-deletion" }, en)).toBeUndefined();
 });
+
+test("a Service that no node announces gets the remedy for its node, and is never sent to explain by explain", () => {
+  const unannounced = (why) => serviceRemedy({ code: "service.unannounced", why }, en);
+  expect(unannounced(reason("announce.node-excluded", { node: "node1" }))).toMatch(
+    /from node1, .*speaker\.ignoreExcludeLB=true\)$/,
+  );
+  expect(unannounced(reason("announce.no-candidate"))).toBeUndefined();
+});

@@ -1,7 +1,8 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import { servicePhases } from "#core/cluster/mod.ts";
-import type { ConfigIssue } from "#core/config/mod.ts";
+import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
 import {
@@ -47,13 +48,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
   const { translate } = words;
   const { state, connection, refused, rejectedBySpeakers } = reading;
   const failures = await readAnnounceFailures(connection.client);
-  const { problems, services, sessions, issues, pools, safeMode, findings: found = [] } = overview(state);
-  const findings = found
-    .filter(({ why }) => rowOf(why)?.kind === "config-lint")
-    .map(
-      ({ kind, name, why }) =>
-        `${kind} ${name}: ${words.reason(why)} (${problemLink(why.code, words.language)})`,
-    );
+  const { problems, services, sessions, issues, pools, safeMode, findings = [] } = overview(state);
   const unwritten = unwrittenDecisions(state).map((decision) => unwrittenLine(state, decision, translate));
   const unknown = unknownLines(reading, translate);
   const pods = state.speakers.all().flatMap(({ node, pod }) => (offNodes(state).has(node) ? [] : pod));
@@ -91,7 +86,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
       "rejectedBySpeakers",
       rejectedBySpeakers.map(({ message, nodes }) => `${message} (${nodes.join(", ")})`),
     ),
-    findings.length === 0 ? [] : [...titled("findings", findings, "!"), `  ${translate("silence")}`],
+    findingLines(findings, problems, connection.namespace, words),
     problemLines("hints", hints, { failures, namespace: connection.namespace }, words),
     titled("unwritten", unwritten),
     titled("refused", refused),
@@ -158,7 +153,6 @@ function problemLines(
       ...services,
       ...(down + waiting + partial + losing > services.length ? ["…"] : []),
     ].join(", ");
-    const command = remedy && commandOf(remedy, namespace, translate);
     return [
       `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}`,
       ...(effect && examples !== problem.subject
@@ -166,11 +160,43 @@ function problemLines(
         : []),
       ...cause.map((line) => `      ${line}`),
       `      ${words.t("problems.remedy")}: ${words.remedy(problem)}`,
-      ...(command ? [`      ${words.reason(remedy.label)}: ${command}`] : []),
+      ...commandLines(remedy, namespace, words),
       `      ${problemLink(code, words.language)}`,
     ].map(printable);
   });
   return all.length === 0 ? [] : [translate(heading), ...lines, ...more(all.length - shownMax, translate)];
+}
+
+/** The warnings about the configuration, each with its command unless a problem above has it. */
+function findingLines(
+  findings: readonly ConfigFinding[],
+  problems: readonly Problem[],
+  namespace: string,
+  words: Wording,
+): string[] {
+  const all = findings.filter(({ why }) => rowOf(why)?.kind === "config-lint");
+  if (all.length === 0) return [];
+  const lines = all.slice(0, shownMax).flatMap(({ kind, name, why }) => {
+    const problem = problems.find(
+      (each) => !each.effect && isEqual(each.about, { kind, name }) && isEqual(each.why, why),
+    );
+    return [
+      `  ! ${kind} ${name}: ${words.reason(why)} (${problemLink(why.code, words.language)})`,
+      ...commandLines(problem?.remedy, namespace, words),
+    ].map(printable);
+  });
+  const { translate } = words;
+  return [
+    translate("findings"),
+    ...lines,
+    ...more(all.length - shownMax, translate),
+    `  ${translate("silence")}`,
+  ];
+}
+
+function commandLines(remedy: Remedy | undefined, namespace: string, words: Wording): string[] {
+  const command = remedy && commandOf(remedy, namespace, words.translate);
+  return command ? [`      ${words.reason(remedy.label)}: ${command}`] : [];
 }
 
 function commandOf(

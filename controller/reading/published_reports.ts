@@ -36,6 +36,7 @@ import {
   hasWorked,
   isOfSilentNode,
   isWaitingInVain,
+  lacksBfd,
   proofOfAddress,
   refusingSpeakers,
   reportedProofs,
@@ -118,7 +119,7 @@ const publishedSchema = v.object({
       silent: v.optional(v.object({ at: v.number(), problem: v.string() })),
       /** Some fields of the speaker's report. */
       state: v.optional(v.record(v.string(), v.unknown())),
-      /** Some fields of the sessions that are down or lack graceful restart, by BGPPeer. */
+      /** Some fields of the sessions that are down, or lack graceful restart or BFD, by BGPPeer. */
       down: v.optional(v.record(v.string(), v.record(v.string(), v.unknown()))),
     }),
   ),
@@ -316,19 +317,29 @@ function summaryOf(
       ? { ...ring, watchers: [], targets: [], verdicts: [], awareness: 0, accusations: 0, vetoes: 0 }
       : undefined,
   };
-  const down = report.sessions
-    .filter((session) => session.state !== "Established" || session.lacksGracefulRestart)
-    .map((session) => {
-      const { peer, downSince, lastError, lacksGracefulRestart } = session;
-      if (lacksGracefulRestart) return [peer, { lacksGracefulRestart }];
-      const fields = {
-        downSince,
-        lastError: lastError && { ...lastError, at: downSince ?? 0 },
-        hasWorked: hasWorked(state, node, session) || undefined,
-      };
-      return [peer, fields];
-    });
+  const down = report.sessions.flatMap((session) => {
+    const fields = troubleOf(state, report, session);
+    return fields ? [[session.peer, fields] as const] : [];
+  });
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
+}
+
+/** The fields that say what is wrong with a session. The result is undefined if nothing is. */
+function troubleOf(
+  state: ClusterState,
+  report: SpeakerState,
+  session: SpeakerState["sessions"][number],
+): Record<string, unknown> | undefined {
+  const { downSince, lastError, lacksGracefulRestart } = session;
+  if (session.state === "Established") {
+    const lacks = { lacksGracefulRestart, lacksBfd: lacksBfd(state, session, report.bfd) || undefined };
+    return Object.values(lacks).includes(true) ? lacks : undefined;
+  }
+  return {
+    downSince,
+    lastError: lastError && { ...lastError, at: downSince ?? 0 },
+    hasWorked: hasWorked(state, report.node, session) || undefined,
+  };
 }
 
 /** The interfaces that have an address of a pool or a Service, a MAC that several nodes have, or one that a conflict names. */

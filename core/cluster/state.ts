@@ -113,6 +113,8 @@ export const graceMs = {
   otherClass: 10_000,
   /** The first Pod of a new Service usually has its address after this time. */
   firstPod: 20_000,
+  /** BFD begins with one packet a second, and FRR may restart it once after BGP has come up. */
+  bfd: 15_000,
   /** After this time nothing is "about to" be announced any more. */
   passing: 15_000,
   /** The speakers enter safe mode within 10 s, and the leader has published their reports after this time. */

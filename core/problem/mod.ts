@@ -12,6 +12,7 @@ export {
   partialEffects,
   problemKinds,
 } from "./row.ts";
+export { seeExplain } from "./rows/common.ts";
 export { objectKinds, type Subject, type SubjectKind, subjectKinds } from "./subject.ts";
 export {
   isProblemCode,

@@ -198,6 +198,19 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "router {address} had an unexpected AS number",
     ko: "{address} 라우터의 AS 번호가 설정과 달랐기 때문입니다",
   },
+  "bgp.multihop": {
+    en: "the multihop session with {address} was down",
+    ko: "{address} 라우터와의 멀티홉 세션이 맺어지지 않았기 때문입니다",
+  },
+  "bgp.swapped-as": {
+    en: "the AS numbers of BGPPeer {peer} were swapped",
+    ko: "BGPPeer {peer}의 두 AS 번호가 서로 바뀌었기 때문입니다",
+  },
+  "bgp.own-as-refused": {
+    en: "router {address} refused the nodes' AS number",
+    ko: "{address} 라우터가 노드의 AS 번호를 거부했기 때문입니다",
+  },
+  "lint.no-peer": { en: "there was no BGPPeer", ko: "BGPPeer가 하나도 없었기 때문입니다" },
   "bgp.not-forwarded": {
     en: "the router did not forward to the address",
     ko: "라우터가 그 주소로 패킷을 전달하지 않았기 때문입니다",

@@ -45,6 +45,7 @@ export const problemKinds = [
   "safe-mode-incomplete",
   "safe-mode-unavailable",
   "speaker-unread",
+  "no-bfd",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -44,6 +44,8 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "announce.steering-conflict": { setting: "plain", theirs: "plain" },
   "announce.lost-preference": { theirs: "plain" },
   "bgp.other-as": { actual: "plain" },
+  "bgp.own-as-refused": { actual: "plain" },
+  "bgp.swapped-as": { actual: "plain" },
   "delivery.nodes-apart": { other: "plain" },
   "dhcp.address-in-use": { other: "sentences" },
   "dhcp.address-of-pool": { other: "pool" },

@@ -7,6 +7,8 @@ import {
   type ClusterState,
   compareNames,
   graceMs,
+  hasEndpoint,
+  isServedOn,
   matchingAdvertisements,
   phaseOf,
   type ServicePhase,
@@ -17,6 +19,7 @@ import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
 import { addressesOnNodes, withAnsweringInterface } from "./addresses_on_nodes.ts";
 import {
   announcedService,
+  commonObstacle,
   expectedAnswer,
   expectedRoutes,
   isAdvertised,
@@ -226,13 +229,14 @@ export function whyUnrouted(state: ClusterState, key: string): Reason {
 }
 
 function bgpCause(state: ClusterState, service: AnnouncedService): Reason | Awaited {
-  let first: Reason | undefined;
+  const obstacles: Reason[] = [];
+  const needsPod = service.view.externalTrafficPolicy === "Local" && hasEndpoint(service);
   for (const node of clusterOf(state).nodes) {
     const { blocked } = offeredRoutes(state, service, node);
     if (!blocked) return { node: node.name };
-    first ??= blocked;
+    if (!needsPod || isServedOn(service.endpoints, node.name)) obstacles.push(blocked);
   }
-  return first ?? reason("announce.no-candidate");
+  return commonObstacle(obstacles);
 }
 
 /** The phase of the address's first Service, if all Services with that address have no Pods on purpose. */

@@ -131,17 +131,20 @@ export function expectedAnswer(state: ClusterState, address: string): ExpectedAn
   return { why: reason("state.no-such-interface", { node, wanted: interfaces.join(", "), present }) };
 }
 
-/** Reasons why a node is no candidate that come from the configuration, not from a failure. */
-const ordinary: ReadonlySet<string> = new Set(["announce.no-local-endpoints", "announce.node-not-selected"]);
-
-/** If only one node could announce, its problem says most. */
 function whyNoWinner(election: Layer2Election | undefined): Reason {
-  const [only, ...others] = election?.group.blocked
-    ? []
-    : (election?.ranking.filter(({ why }) => !ordinary.has(why.code)) ?? []);
-  return (
-    (others.length === 0 ? only?.why : undefined) ?? election?.blocked ?? reason("announce.no-candidate")
-  );
+  if (!election || election.group.blocked) return election?.blocked ?? reason("announce.no-candidate");
+  const admitted = election.ranking.filter(({ node }) => election.group.admits(node));
+  return commonObstacle(admitted.map(({ why }) => why));
+}
+
+/**
+ * Sums up why none of the nodes announces, which for the policy Local are the nodes with a Pod. An advertisement leaves nodes out on
+ * purpose, so that counts only if it leaves out all of them.
+ */
+export function commonObstacle(obstacles: readonly Reason[]): Reason {
+  const ofSelected = obstacles.filter(({ code }) => code !== "announce.node-not-selected");
+  const [first, ...others] = ofSelected.length > 0 ? ofSelected : obstacles;
+  return first && others.every(({ code }) => code === first.code) ? first : reason("announce.no-candidate");
 }
 
 function whyGateway({ speakers }: ClusterState, node: string, address: string): Reason | undefined {

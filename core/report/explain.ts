@@ -7,6 +7,7 @@ import { addressesOnNodes } from "./addresses_on_nodes.ts";
 import { answeringFor, missingOf, routingNodes, whyNoRoute, whyNotYet } from "./announcements.ts";
 import { lossOf, nodesWithAllPods, whyLost } from "./dead_pods.ts";
 import { failingNodes, lossyServices, servicesFailingAlone, unansweredServices } from "./delivery.ts";
+import { directReplySteps } from "./direct_replies.ts";
 import {
   announcedService,
   electionOf,
@@ -40,6 +41,7 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
     layer2Steps,
     bgpSteps,
     shareSteps,
+    directReplySteps,
     returnSteps,
     missingSteps,
     deadPodSteps,

@@ -31,7 +31,7 @@ describe("whyUnannounced()", () => {
     ["no advertisement", [], nodes, {}, ["node2"], "announce.no-advertisement"],
     ["no endpoint", [layer2], nodes, {}, [], "announce.no-endpoints"],
     ["no report yet", [layer2], nodes, {}, ["node2"], "announce.about-to"],
-    ["no speaker", [layer2], [], {}, ["node2"], "announce.no-candidate"],
+    ["no speaker", [layer2], [], {}, ["node2"], "announce.speaker-absent"],
     ["speakers of another class", [layer2], nodes, { flags }, ["node2"], "announce.speaker-other-class"],
     ["no speaker for BGP", [bgp, peer], [], {}, ["node2"], "announce.speaker-absent"],
     ["no endpoint for BGP", [bgp, peer], [], {}, [], "announce.no-endpoints"],

@@ -21,6 +21,7 @@ import { whyStillReceiving } from "./drains.ts";
 import { networkFaultsByNode } from "./network_faults.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
 import { offNodes } from "./off_nodes.ts";
+import { lacksBfd } from "./session_faults.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
 const busiestShown = 20;
@@ -177,6 +178,7 @@ export function sessionRows(state: ClusterState): BgpSessionRow[] {
         ...session,
         hasWorked: hasWorked(state, node, session) || undefined,
         bfdSession: bfd.find(({ peers }) => peers.includes(session.peer)),
+        lacksBfd: session.lacksBfd || lacksBfd(state, session, bfd) || undefined,
         returnPools: returnPath?.gateways?.find((each) => each.peer === session.peer && each.interface)
           ?.pools,
       });
@@ -191,11 +193,6 @@ export function hasWorked(state: ClusterState, node: string, session: Omit<BgpSe
   const settings = view && peersOf(view, state.config.peers).find(({ name }) => name === session.peer);
   // A controller that has started after the fault relies on the speaker, which resets `flaps` when the settings change.
   return (settings && state.workingSessions.hasWorked(node, settings)) ?? session.flaps > 0;
-}
-
-/** The reason if the session is down because the router has another AS number. */
-export function whyOtherAs({ lastError }: BgpSessionRow): Reason | undefined {
-  return lastError?.why?.code === "bgp.other-as" ? lastError.why : undefined;
 }
 
 function lostSessions(state: ClusterState, speaker: ReportingSpeaker): BgpSessionRow[] {

@@ -5,8 +5,10 @@ import {
   type ProblemCode,
   problemTable,
   rowOf,
+  seeExplain,
 } from "#core/problem/mod.ts";
 import { causeIn, formatRate, hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
+import { exclusionRemedyKey } from "./exclusion_remedies.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import { formatCount, formatDuration, formatElapsed, formatShare, numberFormats } from "./format.ts";
 import type { Language } from "./language.ts";
@@ -17,6 +19,9 @@ import { type Arguments, fill, hasPlaceholder } from "./template.ts";
 
 type Messages = typeof messagesEn;
 export type MessageKey = keyof Messages;
+
+/** The parameter `error` of these reasons is the English text of a session's last error. */
+const withSessionError: readonly string[] = ["bgp.session-failing", "bgp.session-lost", "bgp.multihop"];
 
 /** Everything that a view needs for one language. */
 export interface Words {
@@ -62,8 +67,9 @@ function wordsOf(language: Language): Words {
     };
     if (language === "en") return fill(template, params);
     const protocol = protocolsKo[String(params.protocol)];
-    const isOfSession = why.code === "bgp.session-failing" || why.code === "bgp.session-lost";
-    const error = isOfSession && messages[sessionCauseKey(String(params.error))].replace(/\.$/, "");
+    const error =
+      withSessionError.includes(why.code) &&
+      messages[sessionCauseKey(String(params.error))].replace(/\.$/, "");
     const text = fill(template, { ...params, ...(protocol && { protocol }), ...(error && { error }) });
     return text.replaceAll(hiddenValue, "(비공개)");
   };
@@ -95,7 +101,11 @@ function wordsOf(language: Language): Words {
     sessionCause: ({ text, why }) =>
       why ? `${sentence(reasons[why.code], why)}.` : messages[sessionCauseKey(text)],
     remedy({ code, why = reason(code) }) {
-      return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
+      const { remedy } = rowOf(why) ?? problemTable[code];
+      const { node } = why.params;
+      const ofNode = remedy === seeExplain && node !== undefined && exclusionRemedyKey(why.code);
+      if (!ofNode) return sentence(remedy[language], why);
+      return sentence(messages[ofNode].replace(/\.$/, ""), reason(why.code, { nodes: node }));
     },
     number,
     count: (decimal) => formatCount(language, decimal),
@@ -112,11 +122,11 @@ function firstAndRest(template: string): [first: string, rest: string] {
   return [first, rest.join(". ")];
 }
 
-/** Texts among the values can come from outside. */
+/** Texts among the values can come from outside. A caller may pass a row that has further fields of any type. */
 function shown(values: Reason["params"], numberText: (value: number) => string): Reason["params"] {
   const entries = Object.entries(values).map(([name, value]) => [
     name,
-    typeof value === "number" ? numberText(value) : foreignText(value, valueLengthMax),
+    typeof value === "number" ? numberText(value) : foreignText(String(value), valueLengthMax),
   ]);
   return Object.fromEntries(entries);
 }

@@ -142,7 +142,9 @@ export async function explainSilence(peer: PeerTarget): Promise<string | undefin
   }
   const unsigned = peer.password === undefined ? "silent" : await probe(peer, peer.port);
   const host = unsigned === "silent" ? await probe(peer, otherPort) : unsigned;
-  return silenceText(peer.password !== undefined, unsigned, host);
+  const text = silenceText(peer.password !== undefined, unsigned, host);
+  // On a link that loses packets, the first SYNs may just have been lost.
+  return text && (await probe(peer, peer.port, peer.password)) === "silent" ? text : undefined;
 }
 
 export const lowTtlText =
@@ -160,7 +162,7 @@ export function silenceText(hasPassword: boolean, unsigned: Answer, host: Answer
   if (host === "silent") return undefined;
   return hasPassword
     ? "the host answers, but not with this TCP MD5 password: the router likely has a different one"
-    : "the host answers, but its BGP port does not: the router likely requires a TCP MD5 password, and none is set here";
+    : "the host answers, but its BGP port does not: the router likely requires a TCP MD5 password, and none is set here, or its firewall drops BGP";
 }
 
 /** Whether a new connection that is signed with the peer's password comes up. */

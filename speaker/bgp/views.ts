@@ -50,8 +50,6 @@ export function sessionRow({
   const { negotiated } = session;
   const peerASN = negotiated?.peerAS ?? (typeof settings.peerASN === "number" ? settings.peerASN : undefined);
   const names = { peer: settings.name, address: addressText(settings, address) };
-  const { refusedAS: actual } = session;
-  const why = actual && peerASN ? reason("bgp.other-as", { ...names, actual, asked: peerASN }) : undefined;
   return {
     ...names,
     port: settings.port,
@@ -71,7 +69,11 @@ export function sessionRow({
     prefixesSent: ribOut.announced,
     prefixesReceived: ribIn.count,
     ...(lastError && {
-      lastError: { at: wall(lastError.at), text: lastError.text, why },
+      lastError: {
+        at: wall(lastError.at),
+        text: lastError.text,
+        why: whyAsIsRefused(session, settings, names),
+      },
     }),
     flaps: session.flaps,
     capabilities: [...(negotiated?.capabilities ?? [])],
@@ -95,6 +97,16 @@ export function sessionRow({
       .slice(-shownMessages)
       .map(({ at, text, ...rest }) => ({ at: wall(at), text: shortened(text), ...rest })),
   };
+}
+
+function whyAsIsRefused(
+  { refusedAS: actual }: PeerSession["state"],
+  { myASN, peerASN: asked }: PeerSettings,
+  names: { peer: string; address: string },
+): Reason | undefined {
+  if (actual === "own") return reason("bgp.own-as-refused", { ...names, actual: myASN });
+  if (!actual || typeof asked !== "number") return undefined;
+  return reason(actual === myASN ? "bgp.swapped-as" : "bgp.other-as", { ...names, actual, asked });
 }
 
 type FoldedEntry = JournalEntry & { count?: number };

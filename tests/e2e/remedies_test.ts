@@ -1,6 +1,7 @@
-/** Every remedy with a button that changes something: afterwards a client is answered, or a problem stays. */
+/** Every remedy with a button that changes something, pasted as `status` prints it: afterwards a client is answered, or a problem stays. */
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { problemTable } from "#core/problem/mod.ts";
+import { reasonText } from "#core/reason/mod.ts";
 import { metallb } from "../cluster/harness/objects.ts";
 import { metallbCommand } from "../program.ts";
 import { eventually } from "../support/eventually.ts";
@@ -38,7 +39,9 @@ const cases = [
   { remedy: "announce-layer2", objects: [lan, bgp, peer()] },
   { remedy: "announce-bgp", objects: [routed, peer()] },
   { remedy: "use-as", objects: [routed, bgp, peer({ peerASN: 64999 })] },
-  { remedy: "graceful-restart", objects: [routed, bgp, peer()] },
+  { remedy: "swap-as", objects: [routed, bgp, peer({ myASN: 64501, peerASN: 64500 })] },
+  // The nodes forward each other's connections, so a restart harms only a Service with a single route.
+  { remedy: "graceful-restart", objects: [routed, bgp, peer()], policy: "Local" },
   { remedy: "exclude", objects: [pool("192.168.1.254-192.168.1.255"), l2()] },
   { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()] },
   // The Service has asked for the router's address, and keeps it.
@@ -80,10 +83,23 @@ describe.skipIf(lacking !== undefined)(`the remedy${lacking ? ` (needs ${lacking
   let env: FailoverEnvironment;
   const on = (station: string, script: string) => must(env.lan.command(station, "sh", "-c", script));
   const until = (what: string, probe: () => Promise<unknown>) => eventually(what, probe, 45_000, 1_000);
-  const status = async () =>
-    JSON.parse(
-      (await run([...metallbCommand, "status", "--json", `--kubeconfig=${env.cluster.kubeconfig}`])).stdout,
+  const printed = async (...args: string[]) =>
+    (await run([...metallbCommand, ...args, `--kubeconfig=${env.cluster.kubeconfig}`])).stdout;
+  const status = async () => JSON.parse(await printed("status", "--json"));
+  /** Waits until `status` prints the pattern, and runs its group in a shell. */
+  async function paste(pattern: RegExp): Promise<void> {
+    const command = await until(
+      `status prints ${pattern}`,
+      async () => pattern.exec(await printed("status"))?.[1],
     );
+    await must(["sh", "-c", command], { env: { ...process.env, KUBECONFIG: env.cluster.kubeconfig } });
+  }
+  const untilAnswered = () =>
+    until("the client is answered", async () =>
+      on("client", `ip neighbour flush all; curl -sf -m1 ${await externalIp(env.cluster, "web")}`),
+    );
+  const untilGone = (code: string) =>
+    until(`${code} is gone`, async () => !(await printed("status")).includes(`#${code}`));
 
   beforeAll(async () => {
     env = await FailoverEnvironment.start();
@@ -117,20 +133,8 @@ describe.skipIf(lacking !== undefined)(`the remedy${lacking ? ` (needs ${lacking
       await env.apply("web", { app: "node3", annotations, policy });
       const offered = async () =>
         (await status()).problems.find((each) => each.remedy?.label.code === `remedy.${remedy}`)?.remedy;
-      const { target, patch, object } = await until("the button is offered", offered);
-      const { kind, name, namespace = "metallb-system" } = target;
-      if (object) await env.applyObject({ ...object, metadata: { name, namespace } });
-      else
-        await env.cluster.kubectl(
-          "-n",
-          namespace,
-          "patch",
-          kind,
-          name,
-          "--type=merge",
-          "-p",
-          JSON.stringify(patch),
-        );
+      const { label } = await until("the button is offered", offered);
+      await paste(new RegExp(`^ +${RegExp.escape(reasonText(label))}: (.*)`, "m"));
 
       if (stays) {
         await until(`${stays} stays`, async () => {
@@ -140,11 +144,39 @@ describe.skipIf(lacking !== undefined)(`the remedy${lacking ? ` (needs ${lacking
         expect((await status()).services.reachable).toBe(0);
         return;
       }
-      await until("the client is answered", async () =>
-        on("client", `ip neighbour flush all; curl -sf -m1 ${await externalIp(env.cluster, "web")}`),
-      );
+      await untilAnswered();
       await until("status agrees", async () => (await status()).services.reachable === 1);
       expect(await offered()).toBeUndefined();
     },
   );
+
+  test("for a workload that is scaled to zero", async () => {
+    await env.deploy("scaled", {});
+    await env.serve("web", { app: "scaled" });
+    await env.cluster.kubectl("scale", "deployment/scaled", "--replicas=0");
+    await paste(/`?(kubectl [^`\n]*--replicas=1)/);
+    await untilAnswered();
+  });
+
+  test("for a Service that a former load balancer's finalizer holds", async () => {
+    await env.serve("web");
+    const finalizers = ["service.kubernetes.io/load-balancer-cleanup"];
+    await env.cluster.kubectl(
+      "patch",
+      "service",
+      "web",
+      "--type=merge",
+      "-p",
+      JSON.stringify({ metadata: { finalizers } }),
+    );
+    await env.cluster.kubectl("delete", "service", "web", "--wait=false");
+    await paste(/run: `?(kubectl [^`\n]*finalizers[^`\n]*)/);
+    expect(await env.cluster.kubectl("get", "service", "web", "--ignore-not-found")).toBe("");
+  });
+
+  test("for safe mode", async () => {
+    await env.cluster.kubectl("-n", "metallb-system", "create", "configmap", "metallb-safe-mode");
+    await paste(/`?(kubectl delete configmap[^`\n]*)/);
+    await untilGone("safe-mode.on");
+  });
 });

@@ -151,6 +151,7 @@ describe.skipIf(reason !== undefined)(group, () => {
     expect(refused.text).toBe(
       "NOTIFICATION received: OPEN Message Error, Bad Peer AS (peer was told AS 65100 and expects another)",
     );
+    expect(refused.why).toMatchObject({ code: "bgp.own-as-refused", params: { actual: 65100 } });
     expect(bird.log()).toContain("spk: Error: Bad peer AS: 65100");
     // BIRD closes the next connections while it waits; the reason stays readable.
     const later = await eventually("a later attempt", async () => {

@@ -111,7 +111,7 @@ export function failByTcp(session: Session, reason: string, context: Context): S
   return fail(session, tcpErrorText(session, reason), context, { restart });
 }
 
-function notified(session: Session, lastNotification: string, refusedAS?: number): Session {
+function notified(session: Session, lastNotification: string, refusedAS?: Session["refusedAS"]): Session {
   return { ...session, lastNotification, refusedAS };
 }
 
@@ -140,7 +140,8 @@ function failByPeer(session: Session, event: PeerEndEvent, context: Context): St
   if (event.type === "TcpConnectionFails") return failByTcp(session, event.reason, context);
   const words = `NOTIFICATION received: ${describeNotification(event.message)}`;
   const withheld = withheldAfter(session, event.message);
-  if (!withheld) return fail(notified(session, words), words, context, {});
+  const refusedAS = refusedAsOf(event.message) === undefined ? undefined : "own";
+  if (!withheld) return fail(notified(session, words, refusedAS), words, context, {});
   const left = withheld === "all" ? "capabilities" : `capabilities ${withheld.join(", ")}`;
   const text = `${words}; the next OPEN goes without ${left}`;
   return fail({ ...notified(session, text), withheld }, text, context, {});

@@ -144,8 +144,12 @@ function checkPeerAS({ localAS, peerAS: wanted }: SessionParameters, peerAS: num
   );
 }
 
-/** The AS number that the router gave, if this is the error above. */
-export function refusedAsOf({ code, subcode, data }: BgpError): number | undefined {
+/** The AS number in the error, if it is the error above. */
+export function refusedAsOf({
+  code,
+  subcode,
+  data,
+}: Pick<BgpError, "code" | "subcode" | "data">): number | undefined {
   const badPeerAs = bgpError("OPEN Message Error", "Bad Peer AS", "");
   const isRefused = code === badPeerAs.code && subcode === badPeerAs.subcode;
   return isRefused ? data.reduce((number, octet) => number * 256 + octet, 0) : undefined;

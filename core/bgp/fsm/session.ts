@@ -107,8 +107,8 @@ export interface Session {
   readonly negotiated?: Negotiated;
   /** Text of the last NOTIFICATION since the peer was last Established: later TCP failures are less informative. */
   readonly lastNotification?: string;
-  /** The peer's AS number, if that NOTIFICATION refused it. */
-  readonly refusedAS?: number;
+  /** The peer's AS number if that NOTIFICATION refused it, or "own" if the peer refused this node's. */
+  readonly refusedAS?: number | "own";
   /** The last error, kept until the next one. */
   readonly lastError?: { readonly at: SteadyMs; readonly text: string };
   /** Capabilities, by code, that the peer has refused since it was last Established (RFC 5492 §3). */

@@ -155,6 +155,8 @@ export const sessionSchema = v.object({
       v.picklist(["up", "down", "adminDown"]),
     ),
   ),
+  /** The controller fills this field. */
+  lacksBfd: v.optional(about("The session is established, but its BFD session does not come up", flag)),
   /** The controller fills this field from `bfd` of the speaker's report. */
   bfdSession: v.optional(bfdSessionSchema),
   /** The controller fills this field from `returnPath` of the speaker's report. */

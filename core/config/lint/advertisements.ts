@@ -29,6 +29,7 @@ export function lintAdvertisements(config: Config, facts: LintFacts): ConfigFind
     lintNodes(ad.nodeSelectors, facts, note);
     for (const [index, peer] of ad.peers.entries())
       if (!peers.has(peer)) note(`spec.peers[${index}]`, "lint.peer-missing", { peer });
+    if (peers.size === 0 && ad.peers.length === 0 && ad.pools.size > 0) note("spec.peers", "lint.no-peer");
     lintAggregation(ad, facts.services ?? [], note);
   }
   for (const { name, nodeSelectors } of config.peers) lintNodes(nodeSelectors, facts, about("BGPPeer", name));

@@ -165,6 +165,7 @@ describe("lint() of advertisements", () => {
     const aggregate = (length: number) => ({
       pools: [pool],
       bgpAdvertisements: [object("BGPAdvertisement", "bgp", { aggregationLength: length })],
+      peers: [object("BGPPeer", "router", { myASN: 64500, peerASN: 64501, peerAddress: "192.168.1.1" })],
     });
     const local = (name: string, address: string) =>
       service(name, { pool: "wan", addresses: [address], externalTrafficPolicy: "Local" });

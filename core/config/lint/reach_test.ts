@@ -21,6 +21,7 @@ function check(addresses: string[], setup = {}) {
     pools: [annotated(pool, setup.onPool)],
     l2Advertisements: l2 ? [annotated(object("L2Advertisement", "l2", l2), setup.onL2)] : [],
     bgpAdvertisements: bgp ? [object("BGPAdvertisement", "bgp", bgp)] : [],
+    peers: [object("BGPPeer", "router", { myASN: 64500, peerASN: 64501, peerAddress: "192.168.1.1" })],
   });
   expect(issues).toEqual([]);
   const networkOf = ([node, links]) => {

@@ -101,7 +101,6 @@ describe("a setting without effect", () => {
     ],
     ["attributes that some peer receives", [bgp({ localPref: 200, asPathPrepend: 2 }), peer(), internal]],
     ["the default local preference", [bgp({ localPref: 100 }), peer()]],
-    ["attributes before there is a peer", [bgp({ localPref: 200, asPathPrepend: 2 })]],
     ["Echo on a single hop", [bgp({}), echo, peer({ bfdProfile: "echo" })]],
     [
       "a port that the speaker dials",
@@ -109,6 +108,11 @@ describe("a setting without effect", () => {
     ],
   ])("is not found in %s", (_, objects) => {
     expect(findings([lan, ...objects])).toEqual([]);
+  });
+
+  test("is not found in attributes before there is a peer, which is the finding", () => {
+    const found = findings([lan, bgp({ localPref: 200, asPathPrepend: 2 })]);
+    expect(found.map(({ why }) => why.code)).toEqual(["lint.no-peer"]);
   });
 
   test("is found in a node's wrong BGP annotation", () => {

@@ -1,5 +1,12 @@
 import type { ProblemRow } from "../row.ts";
-import { checkNftables, giveNetAdmin, reportedFault, reportedFinding, sessionDown } from "./common.ts";
+import {
+  checkNftables,
+  giveNetAdmin,
+  objectFinding,
+  reportedFault,
+  reportedFinding,
+  sessionDown,
+} from "./common.ts";
 
 const notInstalled = {
   ...reportedFault,
@@ -42,6 +49,19 @@ export const bgpRows = {
       ko: "라우터까지의 링크, 라우터의 로그와 최근 변경 내용을 확인하세요. 홀드 타이머 만료 같은 오류가 나면 라우터가 한동안 노드의 연결을 거부할 수 있습니다. BIRD는 1~5분 동안 거부하며, error wait time 옵션으로 이 시간을 줄일 수 있습니다",
     },
   },
+  /** The reason of a problem `bgp.session-down` whose router is beyond the nodes' subnets. */
+  "bgp.multihop": {
+    ...down,
+    isRepeated: true,
+    text: {
+      en: "router {address} is in no subnet of the nodes, and its eBGP session does not come up. Last error: {error}",
+      ko: "{address} 라우터가 노드의 어느 서브넷에도 없고 eBGP 세션이 맺어지지 않습니다. 마지막 오류: {error}",
+    },
+    remedy: {
+      en: "Check the BGPPeer's address. If it is right, allow multihop for the nodes on the router (FRR: ebgp-multihop, BIRD: multihop), and set spec.ebgpMultiHop: true. If multihop is on already, check the router's neighbors, password and firewall",
+      ko: "BGPPeer의 주소를 확인하세요. 주소가 맞다면 라우터에서 노드에 멀티홉을 허용하고(FRR: ebgp-multihop, BIRD: multihop) spec.ebgpMultiHop: true를 설정하세요. 멀티홉이 이미 켜져 있다면 라우터의 네이버, 비밀번호, 방화벽을 확인하세요",
+    },
+  },
   "bgp.other-as": {
     ...down,
     explains: sessionDown,
@@ -54,6 +74,47 @@ export const bgpRows = {
     remedy: {
       en: "Correct spec.peerASN, the node's annotation metallb.io/bgp-peer-asn, or the router's configuration",
       ko: "spec.peerASN, 노드의 metallb.io/bgp-peer-asn, 라우터의 설정 중 틀린 것을 고치세요",
+    },
+  },
+  "bgp.swapped-as": {
+    ...down,
+    explains: sessionDown,
+    action: "remedy.swap-as",
+    isRepeated: true,
+    text: {
+      en: "the AS numbers of BGPPeer {peer} are probably swapped. Router {address} reports AS {actual}, which is the nodes' own number, and the BGPPeer expects {asked}",
+      ko: "BGPPeer {peer}의 두 AS 번호가 서로 바뀐 것 같습니다. {address} 라우터의 AS 번호는 노드의 번호와 같은 {actual}이고, BGPPeer에 설정된 번호는 {asked}입니다",
+    },
+    remedy: {
+      en: "Exchange spec.myASN, which is the cluster's number, and spec.peerASN, which is the router's. For iBGP, give both the router's number",
+      ko: "클러스터의 번호인 spec.myASN과 라우터의 번호인 spec.peerASN을 맞바꾸세요. iBGP라면 둘 다 라우터의 번호로 설정하세요",
+    },
+  },
+  "bgp.own-as-refused": {
+    ...down,
+    explains: sessionDown,
+    action: "remedy.edit",
+    isRepeated: true,
+    text: {
+      en: "router {address} refuses AS {actual} as the nodes' number (Bad Peer AS)",
+      ko: "{address} 라우터가 노드의 AS 번호({actual})를 거부합니다(Bad Peer AS)",
+    },
+    remedy: {
+      en: "Set spec.myASN to the number that the router has for these neighbors (FRR: remote-as), or correct it on the router. If spec.localASN is set, the nodes use that number instead",
+      ko: "spec.myASN을 라우터가 이 네이버에 설정한 번호(FRR: remote-as)로 바꾸거나 라우터의 설정을 고치세요. spec.localASN이 있으면 노드는 그 번호를 대신 사용합니다",
+    },
+  },
+  "lint.no-peer": {
+    ...objectFinding,
+    awaitsObject: true,
+    explains: ["state.no-peer"],
+    text: {
+      en: "there is no valid BGPPeer, so this advertisement sends no routes",
+      ko: "적용된 BGPPeer가 없어 이 광고 설정으로는 경로를 보내지 않습니다",
+    },
+    remedy: {
+      en: "Create a BGPPeer for your router. If you have no BGP router, use an L2Advertisement instead",
+      ko: "라우터의 BGPPeer를 만드세요. BGP 라우터가 없다면 L2Advertisement를 대신 사용하세요",
     },
   },
   "bgp.not-forwarded": {
@@ -104,6 +165,19 @@ export const bgpRows = {
       ko: "동작하지 않는 {node} 노드의 {interface} 인터페이스로 라우터가 요청을 계속 보낼 수 있습니다. BFD가 없으면 라우터는 홀드 타이머가 만료될 때까지 경로를 유지합니다",
     },
     remedy: resetSession,
+  },
+  "bgp.no-bfd": {
+    ...reportedFinding,
+    kind: "no-bfd",
+    effect: "none",
+    text: {
+      en: "BGPPeer {peer} has a bfdProfile, but BFD does not come up. The router therefore notices a failed node only when its hold timer expires",
+      ko: "BGPPeer {peer}에 bfdProfile이 있지만 BFD 세션이 맺어지지 않습니다. 따라서 라우터는 홀드 타이머가 만료되어야 노드의 장애를 알아차립니다",
+    },
+    remedy: {
+      en: "Turn BFD on for the nodes on the router, and allow UDP port 3784 in both directions, or port 4784 with multihop. If it is on already, see docs/bfd.md#when-a-session-does-not-come-up",
+      ko: "라우터에서 노드에 대해 BFD를 켜고 UDP 3784 포트(멀티홉이면 4784 포트)를 양방향으로 허용하세요. 이미 켜져 있다면 docs/ko/bfd.md#세션이-맺어지지-않을-때 문서를 참고하세요",
+    },
   },
   "bgp.no-graceful-restart": {
     ...reportedFault,

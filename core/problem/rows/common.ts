@@ -37,6 +37,7 @@ export const checkNftables = {
   en: "Check that the speaker has the NET_ADMIN capability, and that the node's kernel supports nftables",
   ko: "스피커에 NET_ADMIN 권한이 있는지, 커널이 nftables를 지원하는지 확인하세요",
 };
+/** The remedy where the reason has no better one. */
 export const seeExplain = {
   en: "Run metallb explain for the Service, and correct the nodes, selectors or BGP sessions that it names",
   ko: "metallb explain으로 서비스를 확인하고, 결과에 나온 노드, 셀렉터, BGP 세션을 고치세요",

@@ -7,7 +7,7 @@ export const configurationRows = {
     kind: "config-rejected",
     severity: "warning",
     effect: "none",
-    explains: ["pool.unknown", "pool.held", "pool.none", "state.no-peer"],
+    explains: ["pool.unknown", "pool.held", "pool.none", "state.no-peer", "lint.no-peer"],
     action: "remedy.edit",
     text: {
       en: "the object is not valid. Its last accepted version stays in effect",

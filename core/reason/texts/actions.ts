@@ -3,6 +3,7 @@ export const actionsTexts = {
   "remedy.edit": "Edit",
   "remedy.add-addresses": "Add addresses",
   "remedy.use-as": "Use {actual}",
+  "remedy.swap-as": "Exchange the AS numbers",
   "remedy.graceful-restart": "Turn on graceful restart",
   "remedy.exclude": "Exclude {addresses}",
   "remedy.announce": "Announce the pool",

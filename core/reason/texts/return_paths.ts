@@ -10,5 +10,7 @@ export const returnPathsTexts = {
     'replies from pool "{pool}" leave by these BGPPeers while their sessions are up: {peers}',
   "return.by-routes": 'replies from pool "{pool}" follow the nodes\' own routes',
   "return.in-use": "replies leave by {gateway} on {nodes}",
+  "return.direct":
+    "the nodes reply directly to clients in {subnet}, so the router sees one direction of their connections. A stateful firewall there stalls them, and the delivery check cannot see that (docs/bgp.md#clients-in-the-nodes-subnet)",
   "remedy.return-via-peer": "Reply through the peers",
 } as const;

@@ -42,5 +42,6 @@ function rejected(state: ClusterState): Detected[] {
 }
 
 export function ofFinding({ kind, name, why }: ConfigFinding): Detected {
-  return { code: why.code as ProblemCode, subject: { kind: kind as SubjectKind, name }, why };
+  const causes = why.code === "lint.no-peer" ? [{ kind: "BGPPeer", name: "" } as const] : undefined;
+  return { code: why.code as ProblemCode, subject: { kind: kind as SubjectKind, name }, why, causes };
 }

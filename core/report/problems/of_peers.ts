@@ -7,13 +7,14 @@ import {
   reportOf,
 } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
-import { reason } from "#core/reason/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import { routingNodes } from "../announcements.ts";
 import { deadNodes } from "../dead_pods.ts";
 import { importProblems } from "../routing.ts";
+import { isMultihop, whyWrongAs } from "../session_faults.ts";
 import { sessionCondition } from "../shapes/speakers.ts";
-import { membership, namedNodes, sessionRows, silentSpeakers, whyOtherAs } from "../speakers.ts";
+import { membership, namedNodes, sessionRows, silentSpeakers } from "../speakers.ts";
 import { hasStaleRoute, staleRoutes } from "../stale_routes.ts";
 import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
@@ -22,6 +23,7 @@ export const peerDetectors: readonly Detector[] = [
   sessionsDown,
   awaitedSessions,
   routesToDeadNodes,
+  withoutBfd,
   withoutGracefulRestart,
   routesNotInstalled,
 ];
@@ -38,36 +40,51 @@ function nodesOf(sessions: readonly BgpSessionRow[]): string[] {
 function sessionsDown(state: ClusterState): Detected[] {
   const down = sessionRows(state)
     .filter((session) => sessionCondition(session) === "down")
-    .filter((session) => !isOnStandby(state, session) || whyOtherAs(session));
+    .filter((session) => !isOnStandby(state, session) || whyWrongAs(session));
   const reported = down.filter(({ node }) => state.speakers.announcers.stateOf(node));
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
   return [
-    ...grouped(reported, (session) => session.peer).map(sessionDown),
+    ...grouped(reported, (session) => session.peer).map((all) => sessionDown(state, all)),
     ...down
       .filter(({ node }) => silent.has(node))
       .map(
         (session): Detected => ({
-          ...sessionDown([session]),
+          ...sessionDown(state, [session]),
           causes: [{ kind: "Node", name: session.node }],
         }),
       ),
   ];
 }
 
-function sessionDown(sessions: readonly [BgpSessionRow, ...BgpSessionRow[]]): Detected {
-  const otherAs = sessions.map(whyOtherAs).find(Boolean);
+function sessionDown(state: ClusterState, sessions: readonly [BgpSessionRow, ...BgpSessionRow[]]): Detected {
+  const wrongAs = sessions.map(whyWrongAs).find(Boolean);
   const telling = sessions.find(({ lastError }) => lastError) ?? sessions[0];
-  const { address, lastError, state } = telling;
-  const error = lastError?.text ?? state;
-  const isLost = sessions.every(({ hasWorked }) => hasWorked);
+  const error = telling.lastError?.text ?? telling.state;
   return {
-    code: otherAs ? "bgp.other-as" : "bgp.session-down",
+    code: wrongAs?.code ?? "bgp.session-down",
     subject: peer(telling.peer),
-    why: otherAs ?? (isLost ? reason("bgp.session-lost", { peer: telling.peer, address, error }) : undefined),
-    text: otherAs ? undefined : error,
+    why: wrongAs ?? whyDown(state, sessions, { peer: telling.peer, address: telling.address, error }),
+    text: wrongAs ? undefined : error,
     since: Math.min(...sessions.map(({ downSince, since }) => downSince ?? since)),
     nodes: nodesOf(sessions),
   };
+}
+
+function whyDown(
+  state: ClusterState,
+  sessions: readonly BgpSessionRow[],
+  params: Reason["params"],
+): Reason | undefined {
+  if (sessions.every(({ hasWorked }) => hasWorked)) return reason("bgp.session-lost", params);
+  return sessions.every((session) => isMultihop(state, session)) ? reason("bgp.multihop", params) : undefined;
+}
+
+function withoutBfd(state: ClusterState): Detected[] {
+  const lacking = sessionRows(state).filter(({ lacksBfd }) => lacksBfd);
+  return grouped(lacking, (session) => session.peer).map((all) => ({
+    ...problemOf("bgp.no-bfd", peer(all[0].peer), { peer: all[0].peer }),
+    nodes: nodesOf(all),
+  }));
 }
 
 function awaitedSessions(state: ClusterState): Detected[] {

@@ -1,7 +1,7 @@
 /* The changes that the console and `status` offer for a problem. Each goes through the preview like any other change. */
 
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { l2Annotations, poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
+import { type BgpPeer, l2Annotations, poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
 import { problemTable, type Subject } from "#core/problem/mod.ts";
@@ -22,6 +22,7 @@ const mends: Readonly<Record<Extract<ReasonCode, `remedy.${string}`>, Mend>> = {
   "remedy.edit": edit,
   "remedy.add-addresses": (_, target) => ({ label: reason("remedy.add-addresses"), target }),
   "remedy.use-as": useRouterAs,
+  "remedy.swap-as": swapAsNumbers,
   "remedy.graceful-restart": useGracefulRestart,
   "remedy.exclude": (state, pool, { code, params }) =>
     code === "lint.node-address"
@@ -79,22 +80,26 @@ function annotating(annotations: Record<string, string | null>): Record<string, 
   return { metadata: { annotations } };
 }
 
-/** Not if the BGPPeer's number works for another node, or if a Node's annotation replaces it. */
-function useRouterAs(
-  state: ClusterState,
-  target: Target,
-  { params: { actual, asked } }: Reason,
-): Remedy | undefined {
+/** The BGPPeer whose AS numbers are wrong for all nodes: no session works with them, and no Node's annotation replaces them. */
+function wrongPeer(state: ClusterState, target: Target, { params }: Reason): BgpPeer | undefined {
   const isUsed = sessionRows(state).some(
     ({ peer, state: phase }) => peer === target.name && phase === "Established",
   );
-  if (isUsed || state.config.peers.find(({ name }) => name === target.name)?.peerASN !== asked)
-    return undefined;
-  return {
-    label: reason("remedy.use-as", { actual: Number(actual) }),
-    target,
-    patch: { spec: { peerASN: Number(actual) } },
-  };
+  const peer = state.config.peers.find(({ name }) => name === target.name);
+  return !isUsed && peer?.peerASN === params.asked ? peer : undefined;
+}
+
+function useRouterAs(state: ClusterState, target: Target, why: Reason): Remedy | undefined {
+  if (!wrongPeer(state, target, why)) return undefined;
+  const peerASN = Number(why.params.actual);
+  return { label: reason("remedy.use-as", { actual: peerASN }), target, patch: { spec: { peerASN } } };
+}
+
+function swapAsNumbers(state: ClusterState, target: Target, why: Reason): Remedy | undefined {
+  const peer = wrongPeer(state, target, why);
+  if (!peer || peer.myASN !== why.params.actual) return undefined;
+  const patch = { spec: { myASN: peer.peerASN, peerASN: peer.myASN } };
+  return { label: reason("remedy.swap-as"), target, patch };
 }
 
 /** The CRD lets the field be added, but not changed. */

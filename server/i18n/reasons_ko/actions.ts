@@ -4,6 +4,7 @@ export const actionsKo = {
   "remedy.edit": "수정",
   "remedy.add-addresses": "주소 추가",
   "remedy.use-as": "{actual} 사용",
+  "remedy.swap-as": "두 AS 번호 맞바꾸기",
   "remedy.graceful-restart": "그레이스풀 리스타트 켜기",
   "remedy.exclude": "{addresses} 제외",
   "remedy.announce": "풀 광고",
