@@ -123,7 +123,7 @@ test("a Service loses requests until the router's hold timer has expired too", (
     at: now,
     text: "NOTIFICATION sent: Hold Timer Expired (neither KEEPALIVE nor UPDATE for 90 s)",
   };
-  const sessions = [session({ state: "Active", downSince: now, lastError })];
+  const sessions = [session({ state: "Active", downSince: now, lastError, flaps: 1 })];
   const cluster = afterStop({ pod: {}, isDead: false, state: "alive" }).speaker("c", {
     ...report,
     sessions,

@@ -68,6 +68,21 @@ test.each([
   expect([problem.code, problem.why?.code]).toEqual(["bgp.session-down", code]);
 });
 
+test.each([
+  [0, []],
+  [1, nodes],
+])(
+  "after an expired hold timer, a router holds routes only of a session that was up (%d times)",
+  (flaps, held) => {
+    const lastError = { at: 0, text: "NOTIFICATION sent: Hold Timer Expired (no OPEN for 10 s)" };
+    const cluster = running([routed, bgp(), peer()], failing({ downSince: 0, lastError, flaps })).service(
+      "web",
+    );
+    const found = problemsOf(cluster).filter(({ code }) => code === "bgp.held-routes");
+    expect(found.map(({ subject }) => subject)).toEqual(held);
+  },
+);
+
 test("BFD that does not come up is a problem after 15 s", () => {
   const withBfd = (state) =>
     running([], (node) => ({ sessions: [session({ node })], bfd: [{ peers: ["tor"], state, since: 0 }] }));
