@@ -198,7 +198,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     );
     expect(await page.locator(".throughput").textContent()).toMatch(/Sent\s+[\d.]+ Mbit\/s/);
     await page.getByText("As a list").click();
-    expect(await page.locator("#network-text").textContent()).toContain(`10.20.1.240 shop/web On ${node}`);
+    expect(await page.locator("#network-text").textContent()).toContain(`10.20.1.240 shop/web Via ${node}`);
   });
 
   test("a node's page lists its addresses and routes, and a peer's page has the remedy of its problem", async () => {

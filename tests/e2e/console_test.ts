@@ -106,7 +106,7 @@ describe.skipIf(lacking !== undefined)(
       await page.locator("#network-map .box", { hasText: `${before} down` }).waitFor();
       await page
         .locator("#network-map .box", { hasText: vip })
-        .filter({ hasText: `On ${after} · moved from ${before}` })
+        .filter({ hasText: `Via ${after} · moved from ${before}` })
         .waitFor();
       await shot("overview-speaker-silent");
       expect(documents.length).toBe(visited);
