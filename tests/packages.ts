@@ -28,14 +28,6 @@ export function preparePackages(wanted: readonly string[] = packages.map(({ name
   return notes;
 }
 
-/** For `./run test quick`, which installs Debian's package only if it is root. */
-export function prepareQuickPackages(): string[] {
-  return [
-    ...provideDebianPrograms(["openssl", "prometheus"]),
-    ...provideCondaPrograms(["helm3", "helm4", "actionlint"]),
-  ];
-}
-
 function provideDebianPrograms(wanted: readonly string[]): string[] {
   extendPath();
   const rows = packages.filter(({ name }) => wanted.includes(name));

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { Command, InvalidArgumentError } from "commander";
 import { compileProgram } from "#tools/image/build.ts";
 import { Cluster } from "./cluster/harness/cluster.ts";
-import { preparePackages, prepareQuickPackages } from "./packages.ts";
+import { preparePackages } from "./packages.ts";
 import { playLanes } from "./run_all/lanes.ts";
 import { Progress } from "./run_all/progress.ts";
 import { withSkipsAsFailures } from "./run_all/report.ts";
@@ -29,8 +29,7 @@ const program = new Command("./run test")
   .description(
     `(none)  lint, types, unit tests, the simulator, released facts, and the main job with real programs
 ci      also every feature once with its real programs
-all     for a release: every test in every combination
-quick   only those tests of the default run that need no root`,
+all     for a release: every test in every combination`,
   )
   .argument(
     "[words...]",
@@ -57,9 +56,7 @@ async function main(words: string[], flags: Flags): Promise<void> {
   // Go programs such as kubectl, Helm and the API server then use more memory, and less CPU time for garbage collection.
   process.env.GOGC ??= "300";
   const startMs = performance.now();
-  const missing = await Promise.try(run === "quick" ? prepareQuickPackages : preparePackages).catch((error) =>
-    program.error(error.message),
-  );
+  const missing = await Promise.try(preparePackages).catch((error) => program.error(error.message));
   const clusterLacks = once.some(({ lane }) => lane === "cluster") ? Cluster.missing() : undefined;
   const stages = Array.from({ length: repeat }, (_, round) =>
     once.map((stage) => ({

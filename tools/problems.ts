@@ -77,14 +77,7 @@ export function problemPages(): Map<string, string> {
   return new Map([
     ["docs/problems.md", page(words("en"))],
     ["docs/ko/problems.md", page(words("ko"))],
-    ["docs/problems.ko.md", formerKoreanPage()],
   ]);
-}
-
-/** Messages of released versions link to a code on this page, which leads on to the code's entry. */
-function formerKoreanPage(): string {
-  const links = problemCodes.map((code) => `- <a id="${code}"></a>[\`${code}\`](ko/problems.md#${code})`);
-  return `${origin}\n\n이 문서는 [ko/problems.md](ko/problems.md)로 옮겼습니다.\n\n${links.join("\n")}\n`;
 }
 
 function page(own: Words): string {

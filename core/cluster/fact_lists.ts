@@ -138,10 +138,10 @@ export function prefixList(texts: readonly string[], room: number): number[] {
   return listOf(texts.flatMap((text) => parsePrefix(hostPrefix(text)) ?? []).map(prefixBytes), room);
 }
 
-/** Reads a count and that many prefixes. The list is empty at the end of the message, and undefined if a prefix is invalid. */
+/** Reads a count and that many prefixes. The result is undefined if a prefix is invalid. */
 export function readPrefixes(reader: Reader): Prefix[] | undefined {
   const prefixes: Prefix[] = [];
-  for (let left = reader.remaining > 0 ? reader.u8() : 0; left > 0; left--) {
+  for (let left = reader.u8(); left > 0; left--) {
     const prefix = readPrefix(reader);
     if (!prefix) return undefined;
     prefixes.push(prefix);
@@ -149,7 +149,7 @@ export function readPrefixes(reader: Reader): Prefix[] | undefined {
   return prefixes;
 }
 
-export function readPrefix(reader: Reader): Prefix | undefined {
+function readPrefix(reader: Reader): Prefix | undefined {
   const family = reader.u8();
   const length = reader.u8();
   if ((family !== 4 && family !== 6) || length > (family === 4 ? 32 : 128)) return undefined;

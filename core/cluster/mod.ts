@@ -41,7 +41,6 @@ export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
 export {
   allSpeakersReach,
-  capabilityFlags,
   nodesWithOlderSpeakers,
   ownProtocolLevel,
 } from "./protocol_level.ts";

@@ -12,7 +12,7 @@ import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { areConnectionsKept, lossyNetworksOf } from "./lossy_cards.ts";
 import { faultyNetworksOf } from "./networks.ts";
-import { allSpeakersReach, ownProtocolLevel } from "./protocol_level.ts";
+import { ownProtocolLevel } from "./protocol_level.ts";
 import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -28,15 +28,14 @@ export function nodeFacts(
   // node.
   const isCordonDrain =
     live.every(({ facts }) => facts?.drainsOnCordon) && live.some(({ facts }) => facts?.keepsConnections);
-  // The kubelet stops the users' Pods before the speaker, so the traffic must leave when the shutdown is announced.
-  const isShutdownCordon = allSpeakersReach(live, "ndpAndShutdown");
   const areChecksUsed = areElectionExtensionsInForce(live);
   const doQuietLeave = areChecksUsed && areConnectionsKept(live);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
     const faultyNetworks = areChecksUsed ? faultyNetworksOf(speaker.facts?.networks) : [];
     const lossyNetworks = doQuietLeave && speaker.hasSpeaker ? lossyNetworksOf(speaker.facts) : [];
-    const isCordoned = node.isCordoned === true || (isShutdownCordon && isShuttingDown === true);
+    // The kubelet stops the users' Pods before the speaker, so the traffic must leave when the shutdown is announced.
+    const isCordoned = node.isCordoned === true || isShuttingDown === true;
     return {
       name,
       labels,

@@ -24,15 +24,13 @@ test.each([
 });
 
 test.each([
-  ["all speakers know that rule", true, 1, undefined],
-  ["a speaker is of an earlier release", false, undefined, undefined],
-  ["the node opts out", false, 1, "false"],
-])("%s: a node that shuts down is drained: %p", (_, isDrained, level, drain) => {
+  ["by default", true, undefined],
+  ["the node opts out", false, "false"],
+])("%s: a node that shuts down is drained: %p", (_, isDrained, drain) => {
   const views = [
     { name: "node1", labels: {}, isShuttingDown: true, annotations: drain && { "metallb.io/drain": drain } },
     { name: "node2", labels: {} },
   ];
-  const factsOf = (name) => ({ ...keeps, level: name === "node1" ? 1 : level });
-  const nodes = nodeFacts(views, (name) => ({ hasSpeaker: true, facts: factsOf(name) }));
+  const nodes = nodeFacts(views, () => ({ hasSpeaker: true, facts: keeps }));
   expect(nodes.map(({ isDraining }) => isDraining)).toEqual([isDrained, false]);
 });

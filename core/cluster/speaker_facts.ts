@@ -4,7 +4,6 @@ import {
   familyBits,
   formatAddress,
   formatPrefix,
-  type Mac,
   macFromBytes,
   macToBytes,
   type Prefix,
@@ -16,13 +15,12 @@ import {
   prefixBytes,
   prefixList,
   readNetworks,
-  readPrefix,
   readPrefixes,
   readSessions,
   sessionList,
   skipTakeovers,
 } from "./fact_lists.ts";
-import { capabilityFlags, ownProtocolLevel, protocolLevels } from "./protocol_level.ts";
+import { ownProtocolLevel } from "./protocol_level.ts";
 import type { SpeakerFacts, UsableInterface } from "./types.ts";
 
 /**
@@ -58,13 +56,6 @@ const lastFlagBits = [
   ["keepsConnections", 16],
   ["cutsConnections", 32],
   ["drainsOnCordon", 64],
-] as const;
-/** Only other releases read these bits of the first two bytes of flags. */
-const firstCapabilityBits = [["knowsDelivery", 8]] as const;
-const lastCapabilityBits = [
-  ["knowsEgress", 4],
-  ["knowsRounds", 8],
-  ["alignsDelays", 128],
 ] as const;
 const tailFlagBits = [
   ["isCheckStopped", 1],
@@ -114,15 +105,13 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   };
   const paths = [...fit(facts.linkAddresses), ...fit(facts.blockedPaths)];
   const failing = fit(facts.failingAddresses);
-  const capabilities = capabilityFlags(facts);
   const firstFlags =
     bitsOf(firstFlagBits, facts) |
-    bitsOf(firstCapabilityBits, capabilities) |
     flag.failingAddresses |
     (standsInFor.length > 0 ? flag.standsInFor : 0) |
     (interfaces.isTruncated ? flag.isTruncated : 0) |
     (facts.isAnswering ? flag.isAnswering : 0);
-  const lastFlags = bitsOf(lastFlagBits, facts) | bitsOf(lastCapabilityBits, capabilities);
+  const lastFlags = bitsOf(lastFlagBits, facts);
   const writer = new Writer(speakerFactsBytesMax).u8(version).u8(firstFlags);
   writer.u32(clamped(facts.stableSince, 0xffff_ffff)).u16(clamped(facts.flaps, 0xffff));
   writer.u8(interfaces.listed.length).bytes(interfaces.bytes).u8(macs.length);
@@ -181,74 +170,79 @@ function bitmapOf(bits: readonly (true | undefined)[]): number[] {
   return bytes;
 }
 
-type FlagBits<Fields> = readonly (readonly [keyof Fields, number])[];
+type FlagBits = readonly (readonly [keyof SpeakerFacts, number])[];
 
-function bitsOf<Fields>(all: FlagBits<Fields>, fields: Fields): number {
-  return all.reduce((bits, [name, bit]) => bits | (fields[name] ? bit : 0), 0);
+function bitsOf(all: FlagBits, facts: SpeakerFacts): number {
+  return all.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0);
 }
 
-function flagsIn(all: FlagBits<SpeakerFacts>, bits: number): Partial<SpeakerFacts> {
+function flagsIn(all: FlagBits, bits: number): Partial<SpeakerFacts> {
   return Object.fromEntries(all.filter(([, bit]) => bits & bit).map(([name]) => [name, true]));
 }
 
 export function decodeSpeakerFacts(bytes: Uint8Array): SpeakerFacts | SpeakerFactsFault {
   if (bytes.length > speakerFactsBytesMax) return "too-long";
+  const reader = new Reader(bytes);
+  let head: Head | SpeakerFactsFault = "short";
   try {
-    return read(new Reader(bytes));
+    head = readHead(reader);
+    return typeof head === "string" ? head : readRest(reader, head);
   } catch (error) {
-    if (error instanceof ShortReadError) return "short";
-    throw error;
+    if (!(error instanceof ShortReadError)) throw error;
+    // A message that ends before the level is from a speaker that is older than the previous release.
+    return typeof head === "string" ? head : { ...head.facts, level: 0 };
   }
 }
 
-function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
+/** The fields up to the interfaces, with which the messages of all releases begin. */
+interface Head {
+  readonly flags: number;
+  readonly facts: SpeakerFacts;
+}
+
+function readHead(reader: Reader): Head | SpeakerFactsFault {
   if (reader.u8() !== version) return "version";
   const flags = reader.u8();
   const stableSince = reader.u32();
   const flaps = reader.u16();
-  const interfaces: { name: string; connected: Prefix[] }[] = [];
+  const interfaces: UsableInterface[] = [];
   for (let left = reader.u8(); left > 0; left--) {
     const name = readName(reader.bytes(reader.u8()));
     if (name === undefined) return "name";
-    const connected: Prefix[] = [];
-    for (let prefixes = reader.u8(); prefixes > 0; prefixes--) {
-      const prefix = readPrefix(reader);
-      if (!prefix) return "prefix";
-      connected.push(prefix);
-    }
+    const connected = readPrefixes(reader);
+    if (!connected) return "prefix";
     interfaces.push({ name, connected });
   }
-  const macs: Mac[] = [];
-  if (reader.remaining > 0)
-    for (let left = reader.u8(); left > 0; left--) macs.push(macFromBytes(reader.bytes(macBytes)));
+  const isTruncated = (flags & flag.isTruncated) !== 0;
+  const isAnswering = (flags & flag.isAnswering) !== 0;
+  return { flags, facts: { interfaces, isTruncated, stableSince, flaps, isAnswering } };
+}
+
+function readRest(reader: Reader, { flags, facts }: Head): SpeakerFacts | SpeakerFactsFault {
+  const macs = Array.from({ length: reader.u8() }, () => macFromBytes(reader.bytes(macBytes)));
   const standsInFor =
     flags & flag.standsInFor ? new TextDecoder().decode(reader.bytes(reader.u8())) : undefined;
   const failing = flags & flag.failingAddresses ? readPrefixes(reader) : [];
-  const lastFlags = reader.remaining > 0 ? reader.u8() : 0;
+  const last = flagsIn(lastFlagBits, reader.u8());
   const [links, blocked] = [readPrefixes(reader), readPrefixes(reader)];
   if (!failing || !links || !blocked) return "prefix";
-  const tailFlags = reader.remaining > 0 ? reader.u8() : 0;
+  const tailFlags = reader.u8();
   const sessions = tailFlags & listFlag.sessions ? readSessions(reader) : undefined;
   const networks = tailFlags & listFlag.networks ? readNetworks(reader) : undefined;
   if (tailFlags & listFlag.networks && !networks) return "prefix";
   const busy = tailFlags & listFlag.busyAddresses ? readPrefixes(reader) : undefined;
   if (tailFlags & listFlag.busyAddresses && !busy) return "prefix";
   if (tailFlags & listFlag.takeovers) skipTakeovers(reader);
-  const hasLevel = reader.remaining > 0;
-  // Release 0.8.0 ends the message before the level, and earlier releases also lack the networks.
-  const level = hasLevel ? reader.u8() : protocolLevels.networks - (networks ? 0 : 1);
-  const bitmap = hasLevel ? reader.bytes(Math.ceil(interfaces.length / 8)) : [];
+  const level = reader.u8();
+  const bitmap = reader.bytes(Math.ceil(facts.interfaces.length / 8));
   const lacksNdp = (at: number): boolean => ((bitmap[at >> 3] ?? 0) & (1 << (at & 7))) !== 0;
+  // The messages of 0.9.0 end here.
   const closingFlags = reader.remaining > 0 ? reader.u8() : 0;
-  const last = flagsIn(lastFlagBits, lastFlags);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
   return {
-    interfaces: interfaces.map((each, at) => (lacksNdp(at) ? { ...each, lacksNdp: true } : each)),
+    ...facts,
+    interfaces: facts.interfaces.map((each, at) => (lacksNdp(at) ? { ...each, lacksNdp: true } : each)),
     level,
-    isTruncated: (flags & flag.isTruncated) !== 0,
-    stableSince,
-    flaps,
-    isAnswering: (flags & flag.isAnswering) !== 0,
     ...flagsIn(firstFlagBits, flags),
     ...last,
     ...flagsIn(tailFlagBits, tailFlags),

@@ -1,4 +1,3 @@
-import { formerNames } from "./former_names.ts";
 import { fillTemplate } from "./template.ts";
 import { type ReasonCode, reasonTexts } from "./texts/mod.ts";
 
@@ -10,16 +9,8 @@ export interface Reason {
   readonly params: ReasonParams;
 }
 
-/** A parameter that was renamed can be given under either name, and the result has both. */
 export function reason(code: ReasonCode, params: ReasonParams = {}): Reason {
-  const renamed = formerNames[code];
-  if (!renamed) return { code, params };
-  const all = { ...params };
-  for (const [name, former] of Object.entries(renamed)) {
-    const value = params[name] ?? params[former];
-    if (value !== undefined) all[name] = all[former] = value;
-  }
-  return { code, params: all };
+  return { code, params };
 }
 
 export function isReasonCode(code: string): code is ReasonCode {
@@ -27,7 +18,6 @@ export function isReasonCode(code: string): code is ReasonCode {
 }
 
 /** The English message, without a full stop; `{name}` in the template is replaced by the parameter. */
-export function reasonText(why: Reason): string {
-  const { code, params } = reason(why.code, why.params);
+export function reasonText({ code, params }: Reason): string {
   return fillTemplate(reasonTexts[code], params);
 }

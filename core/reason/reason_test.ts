@@ -1,35 +1,6 @@
 import { expect, test } from "bun:test";
 import { isProblemCode, problemTable } from "#core/problem/mod.ts";
-import { formerNames } from "./former_names.ts";
-import { isReasonCode, type ReasonCode, reason, reasonText, reasonTexts } from "./mod.ts";
-
-const code = "rule.peer-source-family";
-const sentence = '"::1" is not of the family of spec.peerAddress "192.0.2.1"';
-
-test("a reason still has its parameters under the names of earlier releases", () => {
-  const why = reason(code, { sourceAddress: "::1", peerAddress: "192.0.2.1" });
-  expect(why.params).toEqual({
-    sourceAddress: "::1",
-    peerAddress: "192.0.2.1",
-    spec: "::1",
-    spec2: "192.0.2.1",
-  });
-  expect(reasonText(why)).toBe(sentence);
-});
-
-test("a reason that an earlier release stored has the same text", () => {
-  expect(reasonText({ code, params: { spec: "::1", spec2: "192.0.2.1" } })).toBe(sentence);
-});
-
-test.each(Object.entries(formerNames))(
-  "the text of %s has the present names, and no former one",
-  (each, names) => {
-    for (const [name, former] of Object.entries(names)) {
-      expect(reasonTexts[each as ReasonCode]).toContain(`{${name}}`);
-      expect(reasonTexts[each as ReasonCode]).not.toContain(`{${former}}`);
-    }
-  },
-);
+import { isReasonCode, reasonTexts } from "./mod.ts";
 
 test("no parameter is named by a number or a single letter", () => {
   expect(Object.values(reasonTexts).filter((text) => /\{(\w|\w+\d)\}/.test(text))).toEqual([]);

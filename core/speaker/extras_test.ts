@@ -388,8 +388,7 @@ describe("a node that cannot answer NDP", () => {
     expect(winners(ipv6, { ...unable, interfaces }, able)).not.toContain(first);
   });
 
-  test("keeps its place if no node can answer, or if a speaker does not know the rule", () => {
+  test("keeps its place if no node can answer", () => {
     expect(winners(ipv6, unable, unable)).toEqual(winners(ipv6, able, able));
-    expect(winners(ipv6, unable, { interfaces: [eth0] })).toEqual(winners(ipv6, able, able));
   });
 });

@@ -62,7 +62,7 @@ function wordsOf(language: Language): Words {
   const sentence = (template: string, why: Reason): string => {
     const cause = causeIn(why);
     const params: Reason["params"] = {
-      ...shown(reason(why.code, why.params).params, String),
+      ...shown(why.params, String),
       ...(cause && { details: sentence(reasons[cause.code], cause) }),
     };
     if (language === "en") return fill(template, params);

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { isSpeakerToken } from "#core/cluster/mod.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { holdConnections } from "../e2e/support/held_connections.ts";
-import { missingHistory, releases, todaysTree } from "../released/release.ts";
+import { missingHistory, previousRelease, todaysTree } from "../released/release.ts";
 import { isAll } from "../run_all/runs.ts";
 import {
   addressesOfService,
@@ -25,7 +25,7 @@ import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts"
 import { onCluster } from "./harness/setup.ts";
 import { audit, cluster, step, system, terminal } from "./harness/shared.ts";
 
-const previous = releases.at(-1) ?? "";
+const previous = previousRelease;
 const addresses = new Map<string, string>();
 let tree: string;
 

@@ -1,6 +1,5 @@
 /** The speaker's nftables rules in the kernel. Each node translates the address to a server of its own, as a proxy does. */
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
-import { rmSync } from "node:fs";
 import { parseFlow, parseTable, withoutFeatures } from "#core/kernel/mod.ts";
 import {
   type AddressRule,
@@ -10,7 +9,6 @@ import {
   trafficIn,
   trafficTables,
 } from "#core/traffic/mod.ts";
-import { checkOutRelease, missingHistory, releases } from "../released/release.ts";
 import { inTurn } from "../run_all/runs.ts";
 import { eventually } from "../support/eventually.ts";
 import { LineProcess } from "../support/line_process.ts";
@@ -21,7 +19,7 @@ import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 import type { TrafficCommand } from "./harness/traffic_child.ts";
 
-const lacking = cannotRun("nft", "conntrack", "tcpdump") ?? missingHistory();
+const lacking = cannotRun("nft", "conntrack", "tcpdump");
 const nodes = ["A", "B", "C"];
 const hourMs = 3_600_000;
 /** The drivers' steady clocks are near the wall clock. */
@@ -29,9 +27,6 @@ const inAnHour = Date.now() + hourMs;
 
 describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})` : ""}`, () => {
   let lan: L2Lan;
-  /** `core/traffic` of 0.3.0, and its checkout. */
-  let released: Record<string, (...args: unknown[]) => { text: string }[]>;
-  let tree: string;
   const children = new Map<string, LineProcess>();
   const on = (node: string, ...argv: string[]) => must(lan.command(node, ...argv));
   const nft = (node: string, input: string) => must(lan.command(node, "nft", "-f", "-"), { input });
@@ -50,8 +45,6 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
   };
 
   beforeAll(async () => {
-    tree = await checkOutRelease(releases[3]);
-    released = await import(`${tree}/core/traffic/mod.ts`);
     lan = new L2Lan([...nodes, "client"]);
     for (const name of [...nodes, "client"])
       children.set(name, new LineProcess(lan.namespace(name), `${import.meta.dir}/harness/traffic_child.ts`));
@@ -72,7 +65,6 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
   afterAll(async () => {
     for (const child of [...children.values(), ...drivers.values()]) await child.end();
     lan?.remove();
-    if (tree) rmSync(tree, { recursive: true });
   });
 
   describe.each([
@@ -94,11 +86,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         .map(parseFlow)
         .filter((flow) => flow?.isOpen && flow.original.destination === address).length;
 
-    /** The first node announces from now on, and each passes on to the next. The counters start anew. `old` nodes run 0.3.0. */
+    /** The first node announces from now on, and each passes on to the next. The counters start anew. */
     async function announcers(
       list: string[],
       forwardTo: Partial<AddressRule["forwardTo"]> = {},
-      old = "",
     ): Promise<void> {
       for (const node of nodes) {
         const at = list.indexOf(node);
@@ -113,13 +104,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         };
         const rules = { counted: [address], open: [], moved: [rule] };
         await drivers.get(node).start();
-        if (!old.includes(node)) await setRules(node, rules);
-        else {
-          // That release calls the field `passOn`.
-          const oldRules = { ...rules, moved: [{ ...rule, passOn: rule.forwardTo }] };
-          for (const { text } of released.rulesScripts("unknown", oldRules, Date.now()))
-            await nft(node, text);
-        }
+        await setRules(node, rules);
       }
       const mac = lan.mac(list[0] ?? "");
       lan.ip(list[0] ?? "", "neighbour", "flush", "to", address, "nud", "all");
@@ -334,28 +319,23 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       }
     }, 30_000);
 
-    test.each(inTurn(["A", "B", "C", "AB", "AC", "BC"], 1))(
-      "nodes pass packets to each other while %s run 0.3.0",
-      async (old) => {
-        const opened = new Map<string, string>();
-        for (const list of ["A", "BA", "CBA"]) {
-          await announcers([...list], { learnsUdpUntilMs: inAnHour }, old);
-          opened.set(list, list[0]);
-          for (const [flow, node] of opened)
-            expect([await send("tcp", flow), await send("udp", flow)], `${flow} in ${list}`).toEqual([
-              node,
-              node,
-            ]);
-        }
-        // They take over each other's tables.
-        await announcers([..."CBA"], {}, nodes.filter((node) => !old.includes(node)).join(""));
-        for (const entry of nodes) {
-          lan.ip("client", "neighbour", "replace", address, "lladdr", lan.mac(entry), "dev", "eth0");
-          for (const [flow, node] of opened)
-            expect(await send("tcp", flow), `${flow} at ${entry}`).toBe(node);
-        }
-      },
-    );
+    test("connections survive two moves and a restart of all speakers, wherever they enter", async () => {
+      const opened = new Map<string, string>();
+      for (const list of ["A", "BA", "CBA"]) {
+        await announcers([...list], { learnsUdpUntilMs: inAnHour });
+        opened.set(list, list[0]);
+        for (const [flow, node] of opened)
+          expect([await send("tcp", flow), await send("udp", flow)], `${flow} in ${list}`).toEqual([
+            node,
+            node,
+          ]);
+      }
+      await announcers([..."CBA"]);
+      for (const entry of nodes) {
+        lan.ip("client", "neighbour", "replace", address, "lladdr", lan.mac(entry), "dev", "eth0");
+        for (const [flow, node] of opened) expect(await send("tcp", flow), `${flow} at ${entry}`).toBe(node);
+      }
+    });
 
     test.each(["BA", "BCA", "BAC"])(
       "in %s a client that still sends to the last node keeps its connections",

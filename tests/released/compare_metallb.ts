@@ -67,6 +67,6 @@ const values = [
 ];
 compare("values", values, (path) => isInSchema(schema, path.match(/[\w-]+/g) ?? []));
 
-const released = read(import.meta.dir, "recorded/*/metrics.txt").join("\n");
+const released = read(import.meta.dir, "recorded/interfaces/metrics.txt").join("\n");
 const metrics = matches(source, /Name: +"(\w+)",\s+Help:/g);
 compare("metrics", metrics, (name) => released.includes(`_${name} `));

@@ -3,14 +3,13 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { createApiServer, DataFile } from "#sandbox/api_server/mod.ts";
 import { temporaryDirectory } from "../support/temporary.ts";
-import { folderOf } from "./recordings.ts";
-import { releases } from "./release.ts";
+import { recordedFolder } from "./recordings.ts";
 
 const directory = temporaryDirectory("data");
 afterAll(() => rmSync(directory, { recursive: true }));
 
 test("a file of the first release opens with all objects, custom kinds and the key of its tokens", async () => {
-  const released = join(folderOf(releases[0]), "data_file");
+  const released = join(recordedFolder, "data_file");
   const file = join(directory, "released.db");
   await Bun.write(file, Bun.gunzipSync(await Bun.file(join(released, "data.db.gz")).bytes()));
   const dataFile = DataFile.open(file);

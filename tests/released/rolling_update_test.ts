@@ -10,7 +10,7 @@ import { firstPool, l2Advertisement } from "../e2e/support/manifests.ts";
 import { addressOf, createService } from "../e2e/support/services.ts";
 import { eventually } from "../support/eventually.ts";
 import { MixedCluster, type Version, waitMs } from "./mixed_cluster.ts";
-import { checkOutRelease, missingHistory, releases } from "./release.ts";
+import { checkOutRelease, firstStoringRelease, missingHistory, previousRelease } from "./release.ts";
 
 const lacking = missing() ?? missingHistory();
 const nodes = ["node1", "node2", "node3"];
@@ -23,14 +23,14 @@ let mixed: MixedCluster;
 const addresses = new Map<string, string>();
 
 const otherReleases = [
-  ["the previous release", releases.at(-1)],
-  ["the first release, as when releases are skipped", releases[0]],
+  ["the previous release", previousRelease],
+  ["an early release, as when releases are skipped", firstStoringRelease],
 ];
 
 describe.skipIf(lacking !== undefined).each(otherReleases)(
   `beside %s${lacking ? ` (needs ${lacking})` : ""}`,
   (_, release) => {
-    const isSkipping = release !== releases.at(-1);
+    const isSkipping = release !== previousRelease;
 
     beforeAll(async () => {
       addresses.clear();

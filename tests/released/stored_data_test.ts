@@ -13,7 +13,7 @@ import { ClusterLan } from "../e2e/support/lan.ts";
 import { demo } from "../e2e/support/manifests.ts";
 import { eventually } from "../support/eventually.ts";
 import { inputs } from "./facts/command_line.ts";
-import { checkOutRelease, missingHistory, releases, todaysTree } from "./release.ts";
+import { checkOutRelease, firstStoringRelease, missingHistory, todaysTree } from "./release.ts";
 
 const lacking = missing("bird", "dnsmasq", "ndisc6", "curl") ?? missingHistory();
 const written = ["dhcp-leases", "current-prefix", "reserved-by-services", "announced-external-ips"];
@@ -26,7 +26,7 @@ let before: { annotations: Record<string, string>; history: object[]; client: st
 
 describe.skipIf(lacking !== undefined)(`data of 104f22a4${lacking ? ` (needs ${lacking})` : ""}`, () => {
   beforeAll(async () => {
-    tree = await checkOutRelease(releases[1]);
+    tree = await checkOutRelease(firstStoringRelease);
     await start(tree);
     const server = await startDhcpServer(cluster, "dnsmasq", ["192.168.1.150", "192.168.1.150"]);
     await addPrefix("a");

@@ -1,5 +1,5 @@
-/** The runs of `./run test`. Each has the tests of the one before it. "main" is the default, and "quick" its part that needs no root. */
-export const runs = ["quick", "main", "ci", "all"] as const;
+/** The runs of `./run test`. Each has the tests of the one before it. "main" is the default. */
+export const runs = ["main", "ci", "all"] as const;
 export type Run = (typeof runs)[number];
 
 export function isRun(word: string): word is Run {
@@ -13,7 +13,7 @@ export const currentRun: Run = runs.find((run) => run === process.env.MLBT_RUN) 
 export const isAll: boolean = currentRun === "all";
 
 /** Multiplies each limit against a hang. In `all`, a file plays every combination, and shares the cores with slower stages. */
-export const limitFactors: Record<Run, number> = { quick: 1, main: 1, ci: 1, all: 3 };
+export const limitFactors: Record<Run, number> = { main: 1, ci: 1, all: 3 };
 
 /** Every choice in `./run test all`. The shorter runs take one, and the next one for the next `turn`. */
 export function inTurn<Choice>(choices: readonly Choice[], turn: number, run: Run = currentRun): Choice[] {
@@ -65,15 +65,15 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/integration/{flood,one_verdict}_test.ts", "all"],
   ["tests/simulation/{previews,flows,clock,missing_rights,quiet_hour,leak}_test.ts", "all"],
 
-  ["tests/*_test.ts", "quick"],
-  ["tests/{run_all,cluster/chaos}/*", "quick"],
-  ["tests/released/facts_test.ts", "quick"],
-  ["tests/simulation/system_test.ts", "quick"],
+  ["tests/*_test.ts", "main"],
+  ["tests/{run_all,cluster/chaos}/*", "main"],
+  ["tests/released/facts_test.ts", "main"],
+  ["tests/simulation/system_test.ts", "main"],
   ["tests/**", "ci"],
-  ["**", "quick"],
+  ["**", "main"],
 ];
 
 export function isInRun(file: string, run: Run): boolean {
-  const [, first = "quick"] = firstRuns.find(([pattern]) => new Bun.Glob(pattern).match(file)) ?? [];
+  const [, first = "main"] = firstRuns.find(([pattern]) => new Bun.Glob(pattern).match(file)) ?? [];
   return runs.indexOf(first) <= runs.indexOf(run);
 }

@@ -49,12 +49,11 @@ export function laneOf(source: string): Lane {
 }
 
 /**
- * Lint, types, the unit tests of each room, and each file of `tests`. Texts choose among all files, unless the run
- * is `quick`.
+ * Lint, types, the unit tests of each room, and each file of `tests`. Texts choose among all files.
  */
 export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard, skipsMain = false): Stage[] {
   const isWanted = (name: string): boolean => texts.length === 0 || texts.some((text) => name.includes(text));
-  const scope = texts.length > 0 && run !== "quick" ? "all" : run;
+  const scope = texts.length > 0 ? "all" : run;
   const files = testFiles().filter(
     (file) => isWanted(file) && isInRun(file, scope) && !(skipsMain && isInRun(file, "main")),
   );

@@ -7,15 +7,13 @@ const filesOf = (stages) => stages.flatMap(({ argv }) => argv.filter((word) => w
 const namesOf = (stages) => stages.map(({ name }) => name);
 
 test("all has every test file once, and each run has the shorter one", () => {
-  const [quick, main, ci, all] = ["quick", "main", "ci", "all"].map((run) => filesOf(stagesOf(run)));
+  const [main, ci, all] = ["main", "ci", "all"].map((run) => filesOf(stagesOf(run)));
   expect(all).toEqual(
     testFiles()
       .map((file) => `./${file}`)
       .sort(),
   );
-  expect(main).toEqual(expect.arrayContaining(quick));
   expect(ci).toEqual(expect.arrayContaining(main));
-  expect(quick.length).toBeLessThan(main.length);
   expect(main.length).toBeLessThan(ci.length);
   expect(ci.length).toBeLessThan(all.length);
 });
@@ -43,7 +41,6 @@ test("a text also finds files that only the longest run has", () => {
   expect(namesOf(stagesOf("ci", ["sandbox_api_watch"]))).toEqual([
     "tests/integration/sandbox_api_watch_test.ts",
   ]);
-  expect(stagesOf("quick", ["sandbox_api_watch"])).toEqual([]);
 });
 
 test("each file that uses the real cluster is a stage of its lane, the release first", () => {

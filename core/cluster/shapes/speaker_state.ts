@@ -6,7 +6,7 @@
  * - `accusers` are the nodes that reported a failure, and `accusations` counts this speaker's own failure reports.
  * - `hasWitness` says that the gateway answered, so the reporting node was not isolated itself.
  * - `proofs` are the results of the delivery check, which verifies that a node delivers traffic to a Pod.
- * - `passesOn` and `knowsRounds` are about forwarding packets to other nodes, and `cutsConnections` means that connections break.
+ * - `passesOn` is about forwarding packets to other nodes, and `cutsConnections` means that connections break.
  */
 import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
@@ -160,10 +160,6 @@ export const speakerFactsSchema = about(
     ranksReadiness: v.optional(
       about("It ranks nodes with ready endpoints before those with terminating ones", v.literal(true)),
     ),
-    alignsDelays: v.optional(
-      about("In its elections, overlapping delays of several nodes end together", v.literal(true)),
-    ),
-    knowsDelivery: v.optional(about("It knows the delivery check and stand-ins", v.literal(true))),
     failsCheck: v.optional(
       about("It fails the delivery check as a whole, or did a short while ago", v.literal(true)),
     ),
@@ -189,10 +185,6 @@ export const speakerFactsSchema = about(
     ),
     withdrawsRoutes: v.optional(about("The node is drained over BGP", v.literal(true))),
     hasNetAdmin: v.optional(about("It has NET_ADMIN, and knows `metallb.io/serve-from`", v.literal(true))),
-    knowsRounds: v.optional(
-      about("It has NET_ADMIN, and passes stray segments to the next node", v.literal(true)),
-    ),
-    knowsEgress: v.optional(about("It has NET_ADMIN, and knows `metallb.io/egress`", v.literal(true))),
     passesOn: v.optional(
       about("Its rules are in place, so other nodes may pass packets to it", v.literal(true)),
     ),

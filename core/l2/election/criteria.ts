@@ -52,7 +52,7 @@ const criteria: readonly Criterion[] = [
   // A node without NDP still serves the IPv4 address of a dual-stack Service, so a node that delivers nothing comes after it.
   {
     isLastResort: true,
-    isBehind: ({ node }, { group, electorate }) => electorate.isNdpRanked && group.lacksNdpOn(node),
+    isBehind: ({ node }, { group }) => group.lacksNdpOn(node),
     whyLost: ({ node }) => reason("announce.no-link-local", { node: node.name }),
   },
   // Without its gateway, a node still serves more requests than one that delivers none.

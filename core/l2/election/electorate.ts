@@ -45,7 +45,6 @@ export class Electorate {
   readonly isReadinessRanked: boolean;
   /** Every speaker has NET_ADMIN, so it forwards the ports of a shared address and the replies to egress connections. */
   readonly isForwardingKnown: boolean;
-  readonly isNdpRanked: boolean;
   readonly isPreferenceRanked: boolean;
   /** When flap damping ends, for each live node that has it. */
   readonly dampingEnds: ReadonlyMap<string, WallMs>;
@@ -62,7 +61,6 @@ export class Electorate {
     this.areElectionExtensionsInForce = areElectionExtensionsInForce(nodes);
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
-    this.isNdpRanked = allSpeakersReach(nodes, "ndpAndShutdown");
     this.isPreferenceRanked = allSpeakersReach(nodes, "preferredNode");
     this.dampingEnds = dampingEnds(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;

@@ -4,7 +4,6 @@
  * found.
  */
 import {
-  capabilityFlags,
   decodeSpeakerFacts,
   type NodeFacts,
   nodeFacts,
@@ -131,7 +130,7 @@ class Membership {
     const members = this.#members.list();
     const facts = this.#reported.last(settings.nodeName);
     return {
-      facts: facts && { ...factsView(facts), ...capabilityFlags(facts) },
+      facts: facts && factsView(facts),
       members: membersView(members, this.ring).map((each) =>
         deadNodes.has(each.node) ? { ...each, isNodeDead: true } : each,
       ),

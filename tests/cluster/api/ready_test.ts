@@ -6,7 +6,7 @@ import { parseAllDocuments } from "yaml";
 import { runController } from "#controller/mod.ts";
 import { connectKubernetes } from "#k8s/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
-import { missingHistory, releases } from "../../released/release.ts";
+import { firstStoringRelease, missingHistory } from "../../released/release.ts";
 import { eventually } from "../../support/eventually.ts";
 import { must } from "../../support/run.ts";
 import { ControlPlane, freePorts } from "../harness/control_plane.ts";
@@ -109,7 +109,15 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
       /^controller (patch .*|get configmaps\/metallb-(history|incidents)|list configmaps\/metallb-safe-mode): 403 /,
     );
     await install(
-      await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),
+      await must([
+        "git",
+        "-c",
+        `safe.directory=${root}`,
+        "-C",
+        root,
+        "show",
+        `${firstStoringRelease}:${manifest}`,
+      ]),
     );
     // The first list of a new kind fills the server's cache, and the controller warns if it has to wait for that.
     await own("get", kinds);

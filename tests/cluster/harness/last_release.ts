@@ -2,13 +2,13 @@ import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
-import { checkOutRelease, releases } from "../../released/release.ts";
+import { checkOutRelease, previousRelease } from "../../released/release.ts";
 import { must } from "../../support/run.ts";
 import { patienceMs } from "./cluster.ts";
 
 /** The files of the last release, prepared so that its image builds without a download. They are removed when the process ends. */
 export async function checkOutLastRelease(): Promise<string> {
-  const tree = await checkOutRelease(releases.at(-1));
+  const tree = await checkOutRelease(previousRelease);
   process.on("exit", () => rmSync(tree, { recursive: true, force: true }));
   mkdirSync(join(tree, ".tools"));
   for (const platform of parsePlatforms()) {
