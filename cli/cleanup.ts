@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { systemClock } from "#clock/mod.ts";
 import { type ClusterFlags, withCluster } from "./cluster_flags.ts";
 import { connect } from "./connect.ts";
 import { commandName } from "./translate.ts";
@@ -16,14 +17,14 @@ export function cleanupCommand(version: string): Command {
       false,
     )
     .action(async (flags: ClusterFlags & { namespace: string; yes: boolean }) => {
-      const { findLeftovers, runningPods } = await import("./cleanup/leftovers.ts");
+      const { findLeftovers } = await import("./cleanup/leftovers.ts");
+      const { waitForPods } = await import("./cleanup/pods.ts");
       const { translate } = await import("./cleanup/texts.ts");
       const { listing } = await import("./layout.ts");
       const { namespace, yes } = flags;
       const { client } = await connect(flags, `metallb/${version}`);
 
-      const running = await runningPods(client);
-      if (running.length > 0) throw new Error(translate("running", { pods: running.join(", ") }));
+      await waitForPods(client, systemClock, console.warn);
       const leftovers = await findLeftovers(client, namespace);
       if (leftovers.length === 0) return console.log(translate("clean"));
 

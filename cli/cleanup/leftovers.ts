@@ -28,11 +28,6 @@ export interface Leftover {
 
 /** Annotations that controllers write to Services; the last one is MetalLB's old name of the first. */
 const ownAnnotations = [poolAnnotation, takenOverAnnotation, "metallb.universe.tf/ip-allocated-from-pool"];
-/** Pods of the manifests and of the chart. */
-const podSelectors = [
-  "app=metallb,component in (controller,speaker)",
-  "app.kubernetes.io/name=metallb,app.kubernetes.io/component in (controller,speaker)",
-];
 
 /** The definitions of frr-k8s and of MetalLB's operator also end with `metallb.io`, and those programs may still be in use. */
 const ownDefinitions = Object.values(resources)
@@ -47,14 +42,6 @@ const accessKinds = [
   resources.validatingAdmissionPolicyBindings,
   resources.validatingAdmissionPolicies,
 ];
-
-/** Running controllers and speakers, which would write the removed objects again. */
-export async function runningPods(client: KubeClient): Promise<string[]> {
-  const lists = await Promise.all(
-    podSelectors.map((labelSelector) => client.list(resources.pods, { labelSelector })),
-  );
-  return lists.flatMap(({ items }) => items.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
-}
 
 /** Everything that `kubectl delete -f` and `helm uninstall` leave, in the order of removal. */
 export async function findLeftovers(client: KubeClient, namespace: string): Promise<Leftover[]> {

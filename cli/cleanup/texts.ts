@@ -2,6 +2,9 @@ import { translator } from "../translate.ts";
 
 const english = {
   running: "MetalLB still runs ({pods}). Uninstall it first: kubectl delete -f, or helm uninstall.",
+  waiting: "Waiting for the terminating Pods of MetalLB to end ({count}).",
+  stuck:
+    "Terminating Pods of MetalLB do not end ({pods}). Check their nodes. If a node is powered off, delete its Pods with kubectl delete pod --force, and run this command again.",
   clean: "Nothing of MetalLB is left.",
   found: "MetalLB left this in the cluster:",
   address: "address {addresses}",
@@ -16,6 +19,9 @@ const english = {
 
 const korean: Readonly<Record<keyof typeof english, string>> = {
   running: "MetalLB가 아직 실행 중입니다({pods}). 먼저 kubectl delete -f 또는 helm uninstall로 제거하세요.",
+  waiting: "종료 중인 MetalLB 파드 {count}개가 끝나기를 기다립니다.",
+  stuck:
+    "종료 중인 MetalLB 파드가 끝나지 않습니다({pods}). 해당 노드를 확인하세요. 노드의 전원이 꺼져 있다면 kubectl delete pod --force로 파드를 삭제한 뒤 이 명령을 다시 실행하세요.",
   clean: "MetalLB가 남긴 것이 없습니다.",
   found: "MetalLB가 클러스터에 남긴 것:",
   address: "주소 {addresses}",
