@@ -39,7 +39,7 @@ export function checkClusterCommand(version: string): Command {
       console.log(
         asksForData(flags)
           ? await dataText(reportData(findings, namespace, { steps }), flags)
-          : clusterText({ findings, steps }, process.env, verbose),
+          : clusterText({ ...check, findings }, process.env, verbose),
       );
       process.exitCode = isReady(check) ? 0 : 1;
     });

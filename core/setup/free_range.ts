@@ -59,6 +59,22 @@ export function nodeSubnet(state: ClusterState): NodeSubnet | undefined {
   };
 }
 
+/**
+ * An example of a pool for nodes whose prefix length is not known, because no speaker runs yet. It assumes the usual length, and takes
+ * the subnet with the most nodes. IPv4 comes first.
+ */
+export function exampleRange(
+  nodeAddresses: readonly string[],
+): { subnet: string; range: string } | undefined {
+  const all = nodeAddresses.flatMap((text) => parseAddress(text) ?? []);
+  const ipv4 = all.filter(({ family }) => family === "ipv4");
+  const subnetOf = (address: IpAddress): Prefix => maskAddress(address, address.family === "ipv4" ? 24 : 64);
+  const groups = Map.groupBy(ipv4.length > 0 ? ipv4 : all, (address) => formatPrefix(subnetOf(address)));
+  const [[subnet, [own]] = ["", []]] = [...groups].sort(([, a], [, b]) => b.length - a.length);
+  const range = own && freeRange(lastHosts(subnetOf(own), own).map(formatAddress), all.map(formatAddress));
+  return range ? { subnet, range } : undefined;
+}
+
 function hostBits({ address, length }: Prefix): number {
   return familyBits(address.family) - length;
 }

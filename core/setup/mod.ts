@@ -8,7 +8,14 @@
  * routerSide(state, "router")?.frr;
  * ```
  */
-export { firstAddresses, freeRange, freeRun, type NodeSubnet, nodeSubnet } from "./free_range.ts";
+export {
+  exampleRange,
+  firstAddresses,
+  freeRange,
+  freeRun,
+  type NodeSubnet,
+  nodeSubnet,
+} from "./free_range.ts";
 export {
   existingPeer,
   freePoolName,

@@ -1,3 +1,4 @@
+import { exampleRange } from "#core/setup/mod.ts";
 import { checkProfile, checkProxy } from "../upgrade/data_path.ts";
 import type { ClusterFacts } from "../upgrade/facts.ts";
 import { type Finding, finding, named } from "../upgrade/finding.ts";
@@ -12,6 +13,8 @@ export interface ClusterCheck {
   readonly findings: readonly Finding[];
   /** If MetalLB or metallb-ts is already installed, the steps only provide the image. */
   readonly steps: readonly Step[];
+  /** Addresses near those of the nodes. Nothing has checked that they are free. */
+  readonly example?: ReturnType<typeof exampleRange>;
 }
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -36,7 +39,8 @@ export function checkCluster(facts: ClusterFacts, podSecurity: Finding, version:
     leastLimits,
     ...facts.unread.map((values) => finding("unread.refused", values)),
   ];
-  return { findings, steps: stepsFor({ ...facts, nodes }, findings, version) };
+  const example = exampleRange((facts.nodes ?? []).flatMap(({ internalIPs }) => internalIPs));
+  return { findings, steps: stepsFor({ ...facts, nodes }, findings, version), example };
 }
 
 function* checkNodes(nodes: readonly CheckedNode[]): Generator<Finding> {

@@ -79,12 +79,35 @@ test.each([
     "\n/var/lib/rancher/rke2/bin/ctr -a /run/k3s/containerd/containerd.sock",
   ],
   ["CRI-O", [node({ containerRuntimeVersion: "cri-o://1.33.0" })], "\npodman load -i"],
-  ["Talos", [talos], '"$REGISTRY" --platform linux/amd64\nprintf'],
+  ["Talos", [talos], '"$REGISTRY" --platform linux/amd64\nkubectl'],
   ["Talos, with the chart", [talos], 'helm install metallb "oci://$REGISTRY/charts/metallb" --version 1.2.3'],
   ["different distributions", [node(), rancher("k3s", "agent")], "./run release"],
   ["unread nodes", undefined, '"$REGISTRY" --platform linux/amd64,linux/arm64'],
 ])("the image's way to %s", (_, nodes, command) => {
   expect(check({ nodes }).script).toContain(command);
+});
+
+test.each([
+  [["192.168.50.11", "192.168.50.12"], "In 192.168.50.0/24, that could be 192.168.50.240-192.168.50.250."],
+  [["10.0.1.5", "10.0.2.5", "10.0.2.245"], "In 10.0.2.0/24, that could be 10.0.2.234-10.0.2.244."],
+  [["fd00:5::1", "fd00:5::2", "10.0.1.5"], "In 10.0.1.0/24, that could be 10.0.1.240-10.0.1.250."],
+  [["fd00:5::11"], "In fd00:5::/64, that could be fd00:5::f0-fd00:5::fa."],
+  [[], "a range FIRST-LAST"],
+])("the example of a pool for nodes at %j", (addresses, example) => {
+  const { text } = check({ nodes: addresses.map((address) => ({ ...node(), internalIPs: [address] })) });
+  expect(text).toContain(example);
+  expect(text).not.toContain("192.168.1.");
+});
+
+const enforce = "pod-security.kubernetes.io/enforce";
+test.each([
+  ["is missing", undefined, ["create", "label"]],
+  ["has no label", {}, ["label"]],
+  ["has the label", { [enforce]: "privileged" }, []],
+])("where Pod Security admits everything and the namespace %s", (_, labels, verbs) => {
+  const { script } = check({ namespaces: labels ? [{ metadata: { name: "metallb-system", labels } }] : [] });
+  expect<string[]>(script.match(/(?<=^kubectl )\w+(?= namespace metallb-system)/gm) ?? []).toEqual(verbs);
+  expect(script.includes(`${enforce}=privileged`)).toBe(verbs.includes("label"));
 });
 
 const withoutProxy = ["profile.no-proxy"];

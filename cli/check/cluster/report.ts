@@ -16,8 +16,9 @@ const texts = {
     load: "Copy the archive to every node, and load it there as root:",
     push: "Set REGISTRY to a HOST/PATH that the nodes can pull from, and push the image and the chart:",
     namespace: "Let the namespace admit the speakers:",
-    install:
-      "Set ADDRESSES to free addresses in the nodes' subnet, such as 192.168.1.240-192.168.1.250, and install:",
+    install: "Set ADDRESSES to a range FIRST-LAST of free addresses in the nodes' subnet, and install:",
+    installExample:
+      "Set ADDRESSES to free addresses in the nodes' subnet, outside the DHCP range. In {subnet}, that could be {range}. Then install:",
     more: "Keep the values file for upgrades. For BGP, and for the permissions of the recommended settings, see docs/start.md.",
   },
   ko: {
@@ -31,14 +32,16 @@ const texts = {
     load: "아카이브를 모든 노드에 복사하고 노드에서 root로 불러오세요.",
     push: "노드가 이미지를 받을 수 있는 호스트/경로를 REGISTRY에 지정하고 이미지와 차트를 푸시하세요.",
     namespace: "네임스페이스가 스피커를 허용하게 하세요.",
-    install: "노드 서브넷의 빈 주소(예: 192.168.1.240-192.168.1.250)를 ADDRESSES에 지정하고 설치하세요.",
+    install: "노드 서브넷의 빈 주소 범위(처음-끝)를 ADDRESSES에 지정하고 설치하세요.",
+    installExample:
+      "노드 서브넷에서 DHCP 범위 밖의 빈 주소를 ADDRESSES에 지정하고 설치하세요. 서브넷이 {subnet}인 경우의 예: {range}",
     more: "값 파일은 업그레이드할 때 필요하니 보관하세요. BGP 설정과 권장 설정에 필요한 권한은 docs/ko/start.md에 있습니다.",
   },
 } as const;
 
 /** What must be done first, the commands, and then the reasons for them. */
 export function clusterText(
-  { findings, steps }: ClusterCheck,
+  { findings, steps, example }: ClusterCheck,
   environment: Environment,
   isVerbose: boolean,
 ): string {
@@ -47,7 +50,7 @@ export function clusterText(
     severityOf(each) === "act" ? "first" : "rest",
   );
   const numbered = steps.flatMap(({ name, commands }, index) => [
-    `${index + 1}. ${translate(name)}`,
+    `${index + 1}. ${name === "install" && example ? translate("installExample", example) : translate(name)}`,
     ...commands.flatMap((command) => command.split("\n")).map((line) => `     ${line}`),
   ]);
   const installs = steps.some(({ name }) => name === "install");

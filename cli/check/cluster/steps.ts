@@ -45,16 +45,10 @@ export function stepsFor(facts: ClusterFacts, findings: readonly Finding[], vers
   const image = imageSteps(nodes, version);
   const isPushed = image.some(({ name }) => name === "push");
   const chart = isPushed ? shell`"oci://$REGISTRY/charts/metallb" --version ${version}` : "k8s/chart";
-  const isAdmitted = findings.some(({ code }) => code === "psa.admits");
-  const install = [
-    "helm install metallb",
-    chart,
-    isAdmitted ? shell`-n ${namespace} --create-namespace` : shell`-n ${namespace}`,
-    shell`--wait -f ${valuesFile}`,
-  ];
+  const install = ["helm install metallb", chart, shell`-n ${namespace} --wait -f ${valuesFile}`];
   return [
     ...image,
-    ...(isAdmitted ? [] : [labelStep(facts)]),
+    ...labelSteps(facts),
     { name: "install", commands: [writeValuesCommand(findings), install.join(" ")] },
   ];
 }
@@ -79,11 +73,11 @@ function loaderOf(node: CheckedNode): string | undefined {
   return command && runtime.startsWith("containerd:") ? `${command} images import` : undefined;
 }
 
-function labelStep({ namespace, namespaces }: ClusterFacts): Step {
-  const exists = namespaces?.some(({ metadata }) => metadata.name === namespace);
+/** A cluster that admits the speakers today needs the label too. Otherwise a stricter default would refuse their next Pods. */
+function labelSteps({ namespace, namespaces }: ClusterFacts): Step[] {
+  const existing = namespaces?.find(({ metadata }) => metadata.name === namespace);
+  if (existing?.metadata.labels?.[enforceLabel] === "privileged") return [];
   const label = shell`kubectl label namespace ${namespace} ${enforceLabel}=privileged --overwrite`;
-  return {
-    name: "namespace",
-    commands: exists ? [label] : [shell`kubectl create namespace ${namespace}`, label],
-  };
+  const commands = existing ? [label] : [shell`kubectl create namespace ${namespace}`, label];
+  return [{ name: "namespace", commands }];
 }
