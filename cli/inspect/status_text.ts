@@ -179,13 +179,26 @@ function commandOf(
   translate: Translate,
 ): string | undefined {
   const { kind, name, namespace = ownNamespace } = target;
-  if (owner)
-    return translate("changeAtSource", { ...owner, target: `${kind} ${name}`, patch: JSON.stringify(patch) });
+  if (owner && patch) {
+    const value = owner.helmValues?.at(-1);
+    if (value) return translate("changeHelmValue", { value, fields: JSON.stringify(asHelmValue(patch)) });
+    const source = { by: owner.by, name: owner.name };
+    return translate("changeAtSource", {
+      ...source,
+      target: `${kind} ${name}`,
+      patch: JSON.stringify(patch),
+    });
+  }
   const kubectl = kind === "Node" ? "kubectl" : shell`kubectl -n ${namespace}`;
   // Other products have a kind BGPPeer too.
   const resource = kind.toLowerCase() + (kind === "Service" || kind === "Node" ? "" : ".metallb.io");
   if (patch) return kubectl + shell` patch ${resource} ${name} --type merge -p ${JSON.stringify(patch)}`;
   return object && [shell`printf %s ${JSON.stringify(object)} |`, kubectl, "create -f -"].join(" ");
+}
+
+/** In the chart's values, an object's labels and annotations stand beside the fields of its spec. */
+function asHelmValue({ spec, metadata }: Record<string, unknown>): object {
+  return { ...Object(spec), ...Object(metadata) };
 }
 
 /** What this reading cannot know. */

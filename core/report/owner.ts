@@ -5,9 +5,22 @@ export interface Owner {
   by: "Argo CD" | "Flux" | "Helm";
   /** The name of the Application, Kustomization, HelmRelease or Helm release. */
   name: string;
+  /** The values that can define an object of our chart. The last one takes every field, and overrides the others. */
+  helmValues?: string[];
 }
 
-type Metadata = Partial<Pick<ServiceView, "labels" | "annotations">>;
+type Metadata = Partial<Pick<ServiceView, "name" | "labels" | "annotations">>;
+type Owned = { kind?: string; metadata: Metadata };
+
+/** The key of each kind in the chart's value `configuration`. */
+const chartKeys: Readonly<Record<string, string>> = {
+  IPAddressPool: "ipAddressPools",
+  L2Advertisement: "l2Advertisements",
+  BGPAdvertisement: "bgpAdvertisements",
+  BGPPeer: "bgpPeers",
+  BFDProfile: "bfdProfiles",
+  Community: "communities",
+};
 
 /** What writes a Service: a Gateway, another controlling object, or a tool. */
 export function ownerOfService(view: ServiceView): { by: string; name: string } | undefined {
@@ -31,8 +44,8 @@ export function ownerOfService(view: ServiceView): { by: string; name: string } 
  * - Argo CD before 3.0 tracks by the label `app.kubernetes.io/instance`, which counts if no other tool is named. A
  *   chart that it renders says `managed-by: Helm`, but is no release.
  */
-export function ownerOf({ metadata }: { metadata: Metadata }): Owner | undefined {
-  const { annotations = {}, labels = {} } = metadata;
+export function ownerOf(object: Owned): Owner | undefined {
+  const { annotations = {}, labels = {} } = object.metadata;
   const [application = ""] = (annotations["argocd.argoproj.io/tracking-id"] ?? "").split(":");
   const { "app.kubernetes.io/managed-by": tool = "Helm", "app.kubernetes.io/instance": instance } = labels;
   const found: [Owner["by"], string | undefined][] = [
@@ -42,5 +55,15 @@ export function ownerOf({ metadata }: { metadata: Metadata }): Owner | undefined
     ["Argo CD", /^(helm|argo)/i.test(tool) ? instance : undefined],
   ];
   const first = found.find(([, name]) => name);
-  return first && { by: first[0], name: first[1] ?? "" };
+  const helmValues = helmValuesOf(object);
+  return first && { by: first[0], name: first[1] ?? "", ...(helmValues && { helmValues }) };
+}
+
+/** The chart's Job marks its objects with their names. Another chart's objects have values that we do not know. */
+function helmValuesOf({ kind = "", metadata: { name, annotations } }: Owned): string[] | undefined {
+  if (!chartKeys[kind] || annotations?.["chart.metallb.io/name"] !== name) return undefined;
+  const value = `configuration.${chartKeys[kind]}.${name}`;
+  return kind === "IPAddressPool" && name === "first-pool"
+    ? ["configuration.layer2Addresses", value]
+    : [value];
 }

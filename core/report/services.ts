@@ -19,6 +19,7 @@ import { ownerOfService } from "./owner.ts";
 import { pageOf } from "./pages.ts";
 import { poolRefusals } from "./pool_refusals.ts";
 import { problemsByService } from "./problems/explained.ts";
+import { helmValuesFor } from "./problems/helm_values.ts";
 import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import { proofsOf, triesOf, whyUnchecked } from "./proofs.ts";
 import { searchedText } from "./searched_text.ts";
@@ -189,7 +190,11 @@ function shownProblem(state: ClusterState, record: ServiceRecord): ServiceRow["p
   if (why?.code.startsWith("endpoints.")) return { code, why: whyNoPods(state, record) };
   const isOfOther = subject.kind === "Service" && subject.name !== service;
   const obstacle = state.basis ? undefined : unreachableServices(state).get(service);
-  return { code, why: (isOfOther ? undefined : why) ?? obstacle?.why };
+  return {
+    code,
+    why: (isOfOther ? undefined : why) ?? obstacle?.why,
+    helmValues: helmValuesFor(state, problem),
+  };
 }
 
 /** The details of a Service, without its events, which are not part of the state. */

@@ -36,7 +36,13 @@ export interface Words {
   /** Why a BGP session has failed, without the protocol's own words. */
   sessionCause(error: { readonly text: string; readonly why?: Reason }): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
-  remedy(problem: { readonly code: ProblemCode; readonly why?: Reason }): string;
+  remedy(problem: {
+    readonly code: ProblemCode;
+    readonly why?: Reason;
+    readonly helmValues?: readonly string[];
+  }): string;
+  /** "a or b". */
+  either(choices: readonly string[]): string;
   number(value: number): string;
   count(decimal: string): string;
   share(used: number, totalDecimal: string): string;
@@ -67,6 +73,7 @@ function wordsOf(language: Language): Words {
     const text = fill(template, { ...params, ...(protocol && { protocol }), ...(error && { error }) });
     return text.replaceAll(hiddenValue, "(비공개)");
   };
+  const either = (choices: readonly string[]): string => choices.join(language === "ko" ? " 또는 " : " or ");
   const causeTemplate = (why: Reason): string => rowOf(why)?.text[language] ?? reasons[why.code];
   return {
     language,
@@ -94,9 +101,13 @@ function wordsOf(language: Language): Words {
     },
     sessionCause: ({ text, why }) =>
       why ? `${sentence(reasons[why.code], why)}.` : messages[sessionCauseKey(text)],
-    remedy({ code, why = reason(code) }) {
-      return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
+    remedy({ code, why = reason(code), helmValues }) {
+      const text = sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
+      return helmValues
+        ? `${text}. ${fill(messages["problems.inHelmValue"], { value: either(helmValues) })}`
+        : text;
     },
+    either,
     number,
     count: (decimal) => formatCount(language, decimal),
     share: formatShare,

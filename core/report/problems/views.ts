@@ -7,6 +7,7 @@ import { poolRefusals } from "../pool_refusals.ts";
 import type { AttentionItem, Problem } from "../shapes/overview.ts";
 import { type Detected, grouped } from "./detected.ts";
 import { detectedProblems, type Explained, explainedProblems } from "./explained.ts";
+import { helmValuesFor } from "./helm_values.ts";
 import { listedMax } from "./of_services.ts";
 import { remedyFor } from "./remedies.ts";
 
@@ -123,6 +124,7 @@ function problemOf(state: ClusterState, all: Explained, count: number): Problem 
     nodes: cause.nodes && [...cause.nodes],
     effect: effectOf(all),
     remedy: count === 1 ? remedyFor(state, cause) : undefined,
+    helmValues: count === 1 ? helmValuesFor(state, cause) : undefined,
   };
 }
 

@@ -61,3 +61,7 @@ export const traceStepSchema = about(
     why: reasonSchema,
   } satisfies EntriesOf<TraceStep>),
 );
+
+export const helmValuesSchema = v.optional(
+  about("The values of the Helm chart that can define the object to change", v.array(text)),
+);

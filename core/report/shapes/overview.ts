@@ -13,7 +13,7 @@ import {
 } from "#core/cluster/shapes/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
 import { problemKinds, subjectKinds } from "#core/problem/mod.ts";
-import { objectName, problemCodeSchema } from "./common.ts";
+import { helmValuesSchema, objectName, problemCodeSchema } from "./common.ts";
 import { leadershipSchema } from "./leadership.ts";
 import { poolSchema } from "./pools.ts";
 import { safeModeSchema } from "./safe_mode.ts";
@@ -56,7 +56,10 @@ const remedySchema = about(
     label: reasonSchema,
     target: v.object(objectName),
     owner: v.optional(
-      about("What manages the target, and would undo the patch", v.object({ by: text, name: text })),
+      about(
+        "What manages the target, and would undo the patch",
+        v.object({ by: text, name: text, helmValues: helmValuesSchema }),
+      ),
     ),
     patch: v.optional(about("A JSON merge patch of the target", v.record(v.string(), v.unknown()))),
     object: v.optional(about("The target, which is to be created", v.record(v.string(), v.unknown()))),
@@ -83,6 +86,7 @@ const problemSchema = about(
       ),
     ),
     remedy: v.optional(remedySchema),
+    helmValues: helmValuesSchema,
   }),
 );
 export type Problem = v.InferOutput<typeof problemSchema>;

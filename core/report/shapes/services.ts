@@ -13,6 +13,7 @@ import {
 import {
   announcerSchema,
   type Column,
+  helmValuesSchema,
   pageOf,
   problemCodeSchema,
   serviceName,
@@ -91,7 +92,7 @@ export const serviceSchema = v.object({
   problem: v.optional(
     about(
       "Of `problems` in the overview, the one that has it in its effect",
-      v.object({ code: problemCodeSchema, why: v.optional(reasonSchema) }),
+      v.object({ code: problemCodeSchema, why: v.optional(reasonSchema), helmValues: helmValuesSchema }),
     ),
   ),
   /** Why it has no address, or why no node announces it. */

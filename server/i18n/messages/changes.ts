@@ -196,6 +196,7 @@ export const en = {
 
   "owner.title": "Managed by {by}.",
   "owner.hint": "{by} ({name}) would undo a change made here. Copy the YAML and change it at its source.",
+  "owner.helmValue": "{by} ({name}) would undo a change made here. Change the value {value} instead.",
 
   "done.create": "Created",
   "done.replace": "Saved",
@@ -429,6 +430,7 @@ export const ko: Record<keyof typeof en, string> = {
 
   "owner.title": "{by} 관리 대상입니다.",
   "owner.hint": "여기서 바꾸면 {by}({name})에서 되돌립니다. YAML을 복사해 원본에서 수정하세요.",
+  "owner.helmValue": "여기서 바꾸면 {by}({name})에서 되돌립니다. 대신 {value} 값을 수정하세요.",
 
   "done.create": "생성되었습니다",
   "done.replace": "저장되었습니다",

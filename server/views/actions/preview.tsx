@@ -105,7 +105,9 @@ export function OwnerNote({
   owner: Owner;
   hint?: "owner.hint" | "safeMode.owner";
 }) {
-  return (
-    <MarkLine kind="calm" tone="warning" word={t("owner.title", { ...owner })} text={t(hint, { ...owner })} />
-  );
+  const { by, name, helmValues } = owner;
+  const text = helmValues
+    ? t("owner.helmValue", { by, name, value: words.either(helmValues) })
+    : t(hint, { by, name });
+  return <MarkLine kind="calm" tone="warning" word={t("owner.title", { by })} text={text} />;
 }
