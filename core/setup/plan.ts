@@ -114,7 +114,13 @@ function objectsOf(state: ClusterState, request: SetupRequest): SetupObject[] {
     apiVersion: "metallb.io/v1beta2",
     kind: "BGPPeer",
     metadata: { name: known?.name ?? freeName(state, "BGPPeer", "router", "router") },
-    spec: { myASN: Number(request.myASN), peerASN: Number(request.peerASN), peerAddress },
+    spec: {
+      myASN: Number(request.myASN),
+      peerASN: Number(request.peerASN),
+      peerAddress,
+      // Without it, an update of the speakers withdraws their routes. An existing peer is used as it is.
+      ...(!known && { enableGracefulRestart: true }),
+    },
   };
   return [peer, { ...named, kind: "BGPAdvertisement", spec }, pool];
 }

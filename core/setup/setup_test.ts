@@ -61,6 +61,13 @@ describe("the plan", () => {
     expect(planSetup(state, { ...request, peerASN: "64777" }).taken).toMatchObject([{ kind: "BGPPeer" }]);
   });
 
+  test("gives a new peer graceful restart, and accepts an existing peer without it", () => {
+    expect(planSetup(cluster().state, request).objects[0].spec.enableGracefulRestart).toBeTrue();
+    const existing = configOf("BGPPeer", "tor", { myASN: 64512, peerASN: 64513, peerAddress: "192.168.1.1" });
+    const { objects, taken } = planSetup(cluster().configure(existing).state, request);
+    expect([objects.map(({ kind }) => kind), taken]).toEqual([["BGPAdvertisement", "IPAddressPool"], []]);
+  });
+
   test.each([
     ["addresses", "banana"],
     ["addresses", ""],

@@ -20,6 +20,8 @@ spec:
   myASN: 64500
   peerASN: 64501
   peerAddress: 192.168.1.1
+  # The router keeps the routes while a speaker restarts.
+  enableGracefulRestart: true
 ---
 apiVersion: metallb.io/v1beta1
 kind: BGPAdvertisement

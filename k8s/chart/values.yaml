@@ -22,7 +22,7 @@ configuration:
   # bgpAdvertisements:
   #   routed: { ipAddressPools: [routed] }
   # bgpPeers:
-  #   router: { myASN: 64500, peerASN: 64501, peerAddress: 192.168.1.1 }
+  #   router: { myASN: 64500, peerASN: 64501, peerAddress: 192.168.1.1, enableGracefulRestart: true }
   # l2Advertisements, bfdProfiles and communities have the same form.
   # Set this for a single upgrade that removes a pool, a range, or the last advertisement or peer that a Service still uses.
   # removeInUse: true

@@ -140,7 +140,8 @@ spec:
 
 const apiVersions: Partial<Record<FormKind, string>> = { BGPPeer: "metallb.io/v1beta2" };
 
-/** The text that the editor starts with for a new object. */
+/** The text that the editor starts with for a new object. A peer without graceful restart would get a warning. */
 export function emptyText(kind: FormKind): string {
-  return `apiVersion: ${apiVersions[kind] ?? "metallb.io/v1beta1"}\nkind: ${kind}\nmetadata:\n  name: ""\nspec: {}\n`;
+  const spec = kind === "BGPPeer" ? "\n  enableGracefulRestart: true" : " {}";
+  return `apiVersion: ${apiVersions[kind] ?? "metallb.io/v1beta1"}\nkind: ${kind}\nmetadata:\n  name: ""\nspec:${spec}\n`;
 }

@@ -94,7 +94,7 @@ const peerCommand = (): string => shell`kubectl -n ${ownNamespace()} create --sa
 apiVersion: metallb.io/v1beta2
 kind: BGPPeer
 metadata: { name: router }
-spec: { myASN: 64512, peerASN: 64513, peerAddress: 192.168.1.1 }
+spec: { myASN: 64512, peerASN: 64513, peerAddress: 192.168.1.1, enableGracefulRestart: true }
 ---
 apiVersion: metallb.io/v1beta1
 kind: BGPAdvertisement

@@ -54,6 +54,27 @@ describe.skipIf(reason !== undefined)(
           expect((await lab.session()).prefixesReceived).toBe(0);
         },
       );
+
+      // The restart time is 120 s, so a router that took the silence for a restart would keep the route beyond the deadline.
+      test("graceful restart is negotiated, and a silent node still loses its route after the hold time", async () => {
+        const spec = { ...ipv4, enableGracefulRestart: true };
+        const { state } = new TestCluster()
+          .node("node1", { internalIPs: ["10.99.0.8"] })
+          .configure(configOf("BGPPeer", "tor", spec));
+        const text = routerSide(state, "tor")[program];
+        const route = () => lab.ip("router", "route", "show", "203.0.113.1");
+        await lab.startRouter((namespace) => (program === "frr" ? Frr : Bird).start(namespace, text));
+        await lab.startSpeaker(
+          [{ name: "tor", address: spec.peerAddress, holdTimeMs: 3_000, ...spec }],
+          [{ first: "203.0.113.1", count: 1 }],
+        );
+        await eventually("the route via the node", () => route().includes("10.99.0.8"), 30_000, 50);
+        expect(await lab.session()).toMatchObject({ state: "Established", holdTimeMs: 3_000 });
+        expect((await lab.session()).lacksGracefulRestart).toBeUndefined();
+        // Unlike a link that goes down, this tells the router nothing.
+        lab.ip("speaker", "route", "add", "blackhole", spec.peerAddress);
+        await eventually("the route is gone", () => route() === "", 10_000, 50);
+      });
     });
   },
 );

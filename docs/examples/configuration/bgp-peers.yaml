@@ -1,4 +1,5 @@
-# BGP: every node that a BGPPeer selects has a session with that router.
+# BGP: every node that a BGPPeer selects has a session with that router. With enableGracefulRestart, the router keeps the
+# routes while a speaker restarts.
 apiVersion: metallb.io/v1beta2
 kind: BGPPeer
 metadata:
@@ -8,6 +9,7 @@ spec:
   myASN: 64500
   peerASN: 64501
   peerAddress: 10.0.0.1
+  enableGracefulRestart: true
 ---
 # A router several hops away, with a password (RFC 2385) from a Secret and its own timers.
 apiVersion: metallb.io/v1beta2
@@ -19,6 +21,7 @@ spec:
   myASN: 64500
   peerASN: 64502
   peerAddress: 172.30.0.3
+  enableGracefulRestart: true
   peerPort: 1179
   sourceAddress: 10.0.0.10
   ebgpMultiHop: true
@@ -49,6 +52,7 @@ spec:
   myASN: 64500
   peerASN: 64500
   peerAddress: 10.0.1.1
+  enableGracefulRestart: true
   password: an-example-only
   bfdProfile: every-field
   nodeSelectors:
@@ -63,7 +67,7 @@ spec:
           operator: In
           values: [node-a, node-b]
 ---
-# Any AS number but our own is accepted; the router keeps the routes while a speaker restarts.
+# Any AS number but our own is accepted.
 apiVersion: metallb.io/v1beta2
 kind: BGPPeer
 metadata:
@@ -86,6 +90,7 @@ spec:
   localASN: 64510
   peerASN: 64503
   peerAddress: 2001:db8:ffff::1
+  enableGracefulRestart: true
   dualStackAddressFamily: true
 ---
 # In a VRF of the nodes.
@@ -98,6 +103,7 @@ spec:
   myASN: 64500
   peerASN: 64504
   peerAddress: 10.0.0.1
+  enableGracefulRestart: true
   vrf: red
 ---
 # Unnumbered: the router at the other end of the interface.
@@ -110,20 +116,4 @@ spec:
   myASN: 64500
   dynamicASN: external
   interface: eth1
----
-# The older version of the kind is still served.
-apiVersion: metallb.io/v1beta1
-kind: BGPPeer
-metadata:
-  name: older-version
-  namespace: metallb-system
-spec:
-  myASN: 64500
-  peerASN: 64505
-  peerAddress: 10.0.3.1
-  peerPort: 179
-  holdTime: 90s
-  keepaliveTime: 30s
-  nodeSelectors:
-    - matchLabels:
-        kubernetes.io/hostname: node-a
+  enableGracefulRestart: true

@@ -71,7 +71,30 @@ describe.skipIf(lacking !== undefined)(
       expect(issues).toEqual([]);
       expect(lint(config)).toEqual([]);
       expect(config.peers.find(({ name }) => name === "far-away")?.password).toBe("an-example-only");
-      expect(config.peers.find(({ name }) => name === "older-version")?.holdTimeMs).toBe(90_000);
+    });
+
+    // No example has this version, because it lacks graceful restart.
+    test("a BGPPeer of v1beta1 is still served", async () => {
+      const nodeSelectors = [{ matchLabels: { "kubernetes.io/hostname": "node-a" } }];
+      const timers = { holdTime: "90s", keepaliveTime: "30s" };
+      const spec = {
+        myASN: 64500,
+        peerASN: 64505,
+        peerAddress: "10.0.3.1",
+        peerPort: 179,
+        ...timers,
+        nodeSelectors,
+      };
+      const metadata = { name: "older-version", namespace };
+      await plane.apply(
+        JSON.stringify({ apiVersion: "metallb.io/v1beta1", kind: "BGPPeer", metadata, spec }),
+      );
+      const peers = (await objects(resources.bgpPeers)).filter(
+        (peer) => peer.metadata.name === metadata.name,
+      );
+      const { config, issues } = parseConfig({ peers });
+      expect(issues).toEqual([]);
+      expect(config.peers).toMatchObject([{ holdTimeMs: 90_000 }]);
     });
 
     test("the Services of the examples have the addresses that they request", async () => {
