@@ -65,6 +65,24 @@ onCluster("docs/addresses.md", setup, () => {
     expectNoCut("IPv6", held);
   });
 
+  test("a larger pool gives a pending Service its address, and the other Service keeps its own", async () => {
+    using admin = terminal();
+    const enlarge = (text: string) => admin.run(documented("docs/addresses.md", "Enlarge a pool", text));
+    await untilAddressesAre(address);
+    await system(
+      "patch",
+      "ipaddresspool/first-pool",
+      "--type=merge",
+      `-p={"spec":{"addresses":["${address}/32"]}}`,
+    );
+    await admin.run("kubectl create service loadbalancer pending --tcp=80");
+    await untilSaid("status", "pool.full");
+    await enlarge("kubectl patch");
+    await admin.run("kubectl wait service/pending --for=jsonpath={..ingress[0].ip}=192.168.1.220");
+    expect(await addressesOfService("metallb-demo")).toEqual([address]);
+    expect(await enlarge("get pools")).toContain("192.168.1.220-192.168.1.229");
+  });
+
   test("before the pool is widened, only RequireDualStack costs the IPv4 address", async () => {
     using admin = terminal();
     // The setup cannot restore a Service's families.

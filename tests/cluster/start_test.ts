@@ -4,7 +4,14 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isAll } from "../run_all/runs.ts";
-import { addressesOfService, neighbourFor, until, untilRoutedTo } from "./harness/client.ts";
+import {
+  addressesOfService,
+  neighbourFor,
+  until,
+  untilAnswered,
+  untilRoutedTo,
+  untilSaid,
+} from "./harness/client.ts";
 import { projectRoot } from "./harness/cluster.ts";
 import { baselineFlags, commandOf } from "./harness/control_plane.ts";
 import { documented } from "./harness/docs.ts";
@@ -12,6 +19,7 @@ import { addressesOf, nodes } from "./harness/plan.ts";
 import { expectNothingLeft, provideImage, readmeSteps, uninstall } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, cluster, runDuringTest, terminal } from "./harness/shared.ts";
+import type { Terminal } from "./harness/terminal.ts";
 
 const page = "docs/start.md";
 const step = (heading: string, text?: string) => documented(page, heading, text);
@@ -21,6 +29,32 @@ async function expectServiceAnswersAt(address: string): Promise<void> {
   const commands = step("Create a Service", "kubectl expose") + step("Create a Service", "curl");
   expect(await terminal().run(commands)).toMatch(/metallb-demo-\S+ [\d.]+$/);
   expect(await addressesOfService("metallb-demo")).toEqual([address]);
+}
+
+/** The page's steps for the second pool. A Service that requests no pool must still get an address of the first one. */
+async function expectSecondPool(admin: Terminal, address: string, nextOfFirstPool: string): Promise<void> {
+  expect(await admin.run(step("Use the second pool"))).toMatch(/metallb-demo-\S+ [\d.]+$/);
+  expect(await addressesOfService("metallb-demo-2")).toEqual([address]);
+  await admin.run(`kubectl expose deployment metallb-demo --name=plain --type=LoadBalancer --port=80
+    kubectl wait service/plain --for=jsonpath='{.status.loadBalancer.ingress[0].ip}'`);
+  expect(await addressesOfService("plain")).toEqual([nextOfFirstPool]);
+  await untilRoutedTo(3, [[address, nextOfFirstPool].find((each) => each.startsWith("203."))]);
+  await until("status has no warning", async () => {
+    const text = await admin.run(step("Finish", "status"));
+    expect(text).toContain("reachable 3, down 0, waiting 0");
+    expect(text).toMatch(/Established|3 of 3/);
+    expect(text).toEndWith("Nothing needs attention.\n");
+    // `status` also ends with that line if there are only warnings.
+    expect(JSON.parse(await admin.run("metallb status --json")).problems).toEqual([]);
+    return true;
+  });
+  // The next upgrade with this file must keep both pools.
+  const saved = Bun.YAML.parse(readFileSync(join(admin.directory, "metallb-values.yaml"), "utf8"));
+  expect(saved).toEqual(JSON.parse(await admin.run("helm get values metallb -n metallb-system -o json")));
+  expect(saved).toMatchObject({
+    profile: "recommended",
+    configuration: { ipAddressPools: { "second-pool": {} } },
+  });
 }
 
 /** Gives the router nothing but the page's configuration. */
@@ -61,6 +95,7 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
       await cluster.kubectl("label", "nodes", "--all", `${label}=`);
       const printed = await terminal().run("./run check cluster");
       expect(printed).toContain("Pod Security enforces baseline");
+      expect(printed).toContain("In 192.168.1.0/24, that could be 192.168.1.240-192.168.1.250.");
       expect(await cluster.kubectl("get", "namespaces,pods", "-A", "-o=name")).not.toMatch(
         /metallb-(?!demo)/,
       );
@@ -70,11 +105,29 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
       expect(await terminal().run("metallb check cluster")).toContain("metallb-ts is already installed");
     });
 
-  test("Helm gives a first address at layer 2, refuses a wrong value, changes to BGP, and uninstalls", async () => {
+  if (isAll)
+    test("status names the Helm value of a full pool, and the manual's value enlarges the pool", async () => {
+      await provideImage();
+      const admin = terminal({ variables: { ADDRESSES: "192.168.1.240/32" } });
+      await admin.run(readmeSteps().install);
+      await expectServiceAnswersAt("192.168.1.240");
+      await admin.run("kubectl expose deployment metallb-demo --name=pending --type=LoadBalancer --port=80");
+      for (const command of ["status", "explain default/pending"])
+        await untilSaid(command, "make any change in the value configuration.layer2Addresses");
+      const manual = readFileSync(join(projectRoot, "docs/addresses.md"), "utf8");
+      const [, values] = manual.match(/^## Enlarge a pool.*?^```yaml\n(.*?)^```/ms);
+      writeFileSync(join(admin.directory, "metallb-values.yaml"), `profile: recommended\n${values}`);
+      await admin.run(documented("docs/upgrading.md", "Upgrade with Helm", "upgrade metallb k8s/chart"));
+      await untilAnswered("192.168.1.241");
+      expect(await addressesOfService("metallb-demo")).toEqual(["192.168.1.240"]);
+    });
+
+  test("Helm gives a first address at layer 2, refuses a wrong value, adds BGP without a warning, changes to BGP, and uninstalls", async () => {
     const announced = "192.168.1.240";
     await provideImage();
     expect(readmeSteps().install).toBe(step("2. Prepare the cluster", "namespace") + step("At layer 2"));
-    const printed = await terminal().run(readmeSteps().install);
+    const admin = terminal();
+    const printed = await admin.run(readmeSteps().install);
     expect(printed).toMatch(/STATUS: deployed.*NET_ADMIN/s);
     expect(printed).not.toMatch(/do nothing|no address/);
     const places = await cluster.kubectl(
@@ -100,24 +153,37 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
     const inUse = await terminal({ variables }).tryRun(asUpgrade(step("Over BGP")));
     expect(inUse.stderr).toContain("first-pool is not in the values any more");
     expect(await terminal().run("helm history metallb -n metallb-system")).not.toContain("failed");
-    await terminal().run(step("Create a Service", "kubectl delete"));
+
+    await startDocumentedRouter();
+    await admin.run(`ROUTER=${variables.ROUTER} ADDRESSES=203.0.113.30-203.0.113.40\n${step("Add BGP")}`);
+    await expectSecondPool(admin, "203.0.113.30", "192.168.1.241");
+    expect(await addressesOfService("metallb-demo")).toEqual([announced]);
+    await admin.run(step("Finish", "kubectl delete"));
     await cluster.kubectl(
       "-n=metallb-system",
       "wait",
-      "ipaddresspool/first-pool",
+      "ipaddresspools",
+      "--all",
       "--for=jsonpath={.status.assignedIPv4}=0",
     );
-    await startDocumentedRouter();
-    // The upgrade deletes the first pool, so the Service gets its address from the new one.
-    await terminal({ variables }).run(asUpgrade(step("Over BGP")));
+
+    // The upgrade deletes both pools, so the Service gets its address from the new one.
+    const routing = terminal({ variables });
+    await routing.run(asUpgrade(step("Over BGP")));
     await expectServiceAnswersAt(routed);
     await untilRoutedTo(3, [routed]);
-
-    await uninstall(terminal(), "helm uninstall metallb -n metallb-system --wait");
     expect(await cluster.kubectl("get", "ipaddresspools", "-A", "-o=name")).toBe(
       "ipaddresspool.metallb.io/bgp-pool\n",
     );
-    await terminal().run(documented("docs/installation.md", "Uninstall", "metallb cleanup"));
+    if (isAll) {
+      await routing.run(`ADDRESSES=${announced}-192.168.1.250\n${step("Add layer 2")}`);
+      await expectSecondPool(routing, announced, "203.0.113.11");
+    }
+
+    // The cleanup follows at once, while the Pods are still terminating.
+    const removal = (text: string) => documented("docs/installation.md", "Uninstall", text);
+    const poolStays = "kubectl -n metallb-system get ipaddresspool bgp-pool\n";
+    await uninstall(terminal(), removal("helm uninstall") + poolStays + removal("metallb cleanup"));
     await expectNothingLeft(terminal());
   });
 });
