@@ -42,7 +42,7 @@ async function expectSecondPool(admin: Terminal, address: string, nextOfFirstPoo
   await until("status has no warning", async () => {
     const text = await admin.run(step("Finish", "status"));
     expect(text).toContain("reachable 3, down 0, waiting 0");
-    expect(text).toMatch(/Established|3 of 3/);
+    expect(text.match(/ Established /g)).toHaveLength(3);
     expect(text).toEndWith("Nothing needs attention.\n");
     // `status` also ends with that line if there are only warnings.
     expect(JSON.parse(await admin.run("metallb status --json")).problems).toEqual([]);
@@ -117,9 +117,23 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
       const manual = readFileSync(join(projectRoot, "docs/addresses.md"), "utf8");
       const [, values] = manual.match(/^## Enlarge a pool.*?^```yaml\n(.*?)^```/ms);
       writeFileSync(join(admin.directory, "metallb-values.yaml"), `profile: recommended\n${values}`);
-      await admin.run(documented("docs/upgrading.md", "Upgrade with Helm", "upgrade metallb k8s/chart"));
+      const upgrade = documented(
+        "docs/upgrading.md",
+        "Upgrade with Helm",
+        "upgrade metallb k8s/chart",
+      ).trim();
+      await admin.run(upgrade);
       await untilAnswered("192.168.1.241");
       expect(await addressesOfService("metallb-demo")).toEqual(["192.168.1.240"]);
+
+      // The fields that status prints for a range with a node's address end that warning.
+      await admin.run(
+        `sed -i s/192.168.1.220-192.168.1.229/192.168.1.13-192.168.1.19/ metallb-values.yaml\n${upgrade}`,
+      );
+      const remedy = /into the Helm value (\S+), and upgrade the release: (.*)/;
+      const [, value, fields] = (await untilSaid("status", remedy)).match(remedy);
+      await admin.run(`${upgrade} --set-json '${value}=${fields}'`);
+      await untilSaid("status --json", /"problems": ?\[\]/);
     });
 
   test("Helm gives a first address at layer 2, refuses a wrong value, adds BGP without a warning, changes to BGP, and uninstalls", async () => {

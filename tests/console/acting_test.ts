@@ -272,6 +272,20 @@ describe("writing in the console", () => {
     expect(await late.text()).toContain(t("refused.conflict"));
   });
 
+  test("the preview names the Helm value of an object of the chart", async () => {
+    await cluster.pool("charted", ["192.0.2.224/28"]);
+    const annotations = { "meta.helm.sh/release-name": "edge", "chart.metallb.io/name": "charted" };
+    const target = { name: "charted", namespace: ownNamespace };
+    await cluster.client.patch(resources.ipAddressPools, target, "merge", { metadata: { annotations } });
+    const change = {
+      what: "patch",
+      target: { kind: "IPAddressPool", name: "charted" },
+      patch: { spec: { autoAssign: false } },
+    };
+    const html = await (await send("/preview", { change: JSON.stringify(change) }, "network")).text();
+    expect(html).toContain("configuration.ipAddressPools.charted");
+  });
+
   test("an object of Argo CD has YAML to copy and no button", async () => {
     await cluster.pool("synced", ["192.0.2.32/28"]);
     await cluster.client.patch(

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
+import { metallbCommand } from "../program.ts";
 import { eventually } from "../support/eventually.ts";
 import { type Finished, run } from "../support/run.ts";
 import { startEnded } from "./failover/environment.ts";
@@ -45,6 +46,18 @@ describe.skipIf(lacking !== undefined)(
       if (code !== 0) throw new Error(`${filled(line)} ended with ${code}: ${stderr}`);
       return stdout;
     }
+
+    test("the demo has no warning once its BGP routes are announced", async () => {
+      const status = () => run([...metallbCommand, "status", "--json"], { env: environment() });
+      const isHealthy = async () => {
+        const { services, sessions, problems } = JSON.parse((await status()).stdout);
+        expect(services.reachable).toBe(2);
+        expect(sessions.map(({ state }) => state)).toEqual(Array(3).fill("Established"));
+        expect(problems).toEqual([]);
+        return true;
+      };
+      await eventually("status finds nothing", isHealthy, 40_000, 1_000);
+    }, 60_000);
 
     test("get lists pods, everything in the namespace, and Services", async () => {
       const pods = await outputOf("kubectl get pods -n metallb-system");

@@ -97,7 +97,8 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     });
     const first = await get("ipaddresspool/first-pool");
     expect(first).toMatchObject({ metadata: { labels: { zone: "a" } }, spec: { addresses: [range] } });
-    expect(ownerOf(first)).toEqual({ by: "Helm", name: "edge" });
+    const helmValues = ["configuration.layer2Addresses", "configuration.ipAddressPools.first-pool"];
+    expect(ownerOf(first)).toEqual({ by: "Helm", name: "edge", helmValues });
     expect((await get("bgppeer/router")).spec).toMatchObject(router);
     expect((await get("l2advertisement/first-pool")).spec).toEqual({ ipAddressPools: ["first-pool"] });
   }
