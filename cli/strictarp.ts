@@ -53,7 +53,7 @@ async function enable(client: KubeClient, isRestarted: boolean): Promise<void> {
   await client.patch(resources.configMaps, { name, namespace: kubeSystem }, "merge", { metadata, data });
   const { ownerOf } = await import("#core/report/mod.ts");
   const owner = ownerOf(found);
-  if (owner) console.log(translate("managed", { ...owner }));
+  if (owner) console.log(translate("managed", { by: owner.by, name: owner.name }));
   console.log(translate("enabled"));
   if (!isRestarted) return console.log(shell`  kubectl -n ${kubeSystem} rollout restart daemonset ${name}`);
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };

@@ -1,11 +1,12 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import { servicePhases } from "#core/cluster/mod.ts";
-import type { ConfigIssue } from "#core/config/mod.ts";
+import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
-import { problemLink, rowOf } from "#core/problem/mod.ts";
+import { isProblemCode, problemLink, rowOf } from "#core/problem/mod.ts";
 import {
   forecastOf,
+  helmValuesFor,
   isJustCreated,
   membership,
   needsAttention,
@@ -50,10 +51,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
   const { problems, services, sessions, issues, pools, safeMode, findings: found = [] } = overview(state);
   const findings = found
     .filter(({ why }) => rowOf(why)?.kind === "config-lint")
-    .map(
-      ({ kind, name, why }) =>
-        `${kind} ${name}: ${words.reason(why)} (${problemLink(why.code, words.language)})`,
-    );
+    .map((finding) => findingLine(state, finding, words));
   const unwritten = unwrittenDecisions(state).map((decision) => unwrittenLine(state, decision, translate));
   const unknown = unknownLines(reading, translate);
   const pods = state.speakers.all().flatMap(({ node, pod }) => (offNodes(state).has(node) ? [] : pod));
@@ -133,6 +131,18 @@ function unwrittenDecisions(state: ClusterState): Decision[] {
   return [...allocations.decisions()].filter(
     ({ service, needsWrite }) => needsWrite && !isPaused(service) && !isJustCreated(state, service),
   );
+}
+
+/** A warning about the configuration, with its remedy. */
+function findingLine(
+  state: ClusterState,
+  { kind, name, why }: Pick<ConfigFinding, "kind" | "name" | "why">,
+  words: Wording,
+): string {
+  const { code } = why;
+  const values = isProblemCode(code) && helmValuesFor(state, { code, subject: { kind, name }, why });
+  const place = values ? `. ${words.t("problems.inHelmValue", { value: words.either(values) })}` : "";
+  return `${kind} ${name}: ${words.reason(why)}${place} (${problemLink(code, words.language)})`;
 }
 
 /** The console's cards: a headline, and below it the effect, the cause and the remedy. */

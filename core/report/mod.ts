@@ -58,6 +58,7 @@ export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
 export { type Detected, grouped } from "./problems/detected.ts";
 export { detectedProblems } from "./problems/explained.ts";
+export { helmValuesFor } from "./problems/helm_values.ts";
 export { bugsConcerning } from "./problems/of_bugs.ts";
 export { isAnnouncedElsewhere, presumedServices } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";

@@ -126,14 +126,17 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
       await untilAnswered("192.168.1.241");
       expect(await addressesOfService("metallb-demo")).toEqual(["192.168.1.240"]);
 
-      // The fields that status prints for a range with a node's address end that warning.
-      await admin.run(
-        `sed -i s/192.168.1.220-192.168.1.229/192.168.1.13-192.168.1.19/ metallb-values.yaml\n${upgrade}`,
-      );
+      // Two mistakes: the pool has a node's address, and no node has the interface.
+      await admin.run(`sed -i s/192.168.1.220-192.168.1.229/192.168.1.13-192.168.1.19/ metallb-values.yaml
+        echo '  l2Advertisements: { first-pool: { interfaces: [ens192] } }' >> metallb-values.yaml
+        ${upgrade}`);
       const remedy = /into the Helm value (\S+), and upgrade the release: (.*)/;
-      const [, value, fields] = (await untilSaid("status", remedy)).match(remedy);
+      const said = await untilSaid("status", remedy);
+      expect(said).toMatch(/contains InternalIPs.* in the value configuration.layer2Addresses/);
+      const [, value, fields] = said.match(remedy);
       await admin.run(`${upgrade} --set-json '${value}=${fields}'`);
-      await untilSaid("status --json", /"problems": ?\[\]/);
+      await untilSaid("status", "reachable 2, down 0");
+      await untilAnswered("192.168.1.240");
     });
 
   test("Helm gives a first address at layer 2, refuses a wrong value, adds BGP without a warning, changes to BGP, and uninstalls", async () => {
