@@ -3,7 +3,7 @@ import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import { servicePhases } from "#core/cluster/mod.ts";
 import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
-import { isProblemCode, problemLink, rowOf } from "#core/problem/mod.ts";
+import { isProblemCode, problemLink, rowOf, type Subject } from "#core/problem/mod.ts";
 import {
   forecastOf,
   helmValuesFor,
@@ -28,6 +28,7 @@ import { printable, table } from "../layout.ts";
 import { commandName } from "../translate.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
 import { forecastLines } from "./forecast_lines.ts";
+import { helmChange } from "./helm_change.ts";
 import { safeModeLines } from "./safe_mode_lines.ts";
 import type { TextKey, Translate, Wording } from "./texts.ts";
 
@@ -140,7 +141,9 @@ function findingLine(
   words: Wording,
 ): string {
   const { code } = why;
-  const values = isProblemCode(code) && helmValuesFor(state, { code, subject: { kind, name }, why });
+  const values =
+    isProblemCode(code) &&
+    helmValuesFor(state, { code, subject: { kind: kind as Subject["kind"], name }, why });
   const place = values ? `. ${words.t("problems.inHelmValue", { value: words.either(values) })}` : "";
   return `${kind} ${name}: ${words.reason(why)}${place} (${problemLink(code, words.language)})`;
 }
@@ -191,7 +194,7 @@ function commandOf(
   const { kind, name, namespace = ownNamespace } = target;
   if (owner && patch) {
     const value = owner.helmValues?.at(-1);
-    if (value) return translate("changeHelmValue", { value, fields: JSON.stringify(asHelmValue(patch)) });
+    if (value) return helmChange(value, patch, translate);
     const source = { by: owner.by, name: owner.name };
     return translate("changeAtSource", {
       ...source,
@@ -204,11 +207,6 @@ function commandOf(
   const resource = kind.toLowerCase() + (kind === "Service" || kind === "Node" ? "" : ".metallb.io");
   if (patch) return kubectl + shell` patch ${resource} ${name} --type merge -p ${JSON.stringify(patch)}`;
   return object && [shell`printf %s ${JSON.stringify(object)} |`, kubectl, "create -f -"].join(" ");
-}
-
-/** In the chart's values, an object's labels and annotations stand beside the fields of its spec. */
-function asHelmValue({ spec, metadata }: Record<string, unknown>): object {
-  return { ...Object(spec), ...Object(metadata) };
 }
 
 /** What this reading cannot know. */

@@ -22,7 +22,9 @@ const english = {
   noServices: "Services of type LoadBalancer: none",
   changeAtSource:
     "{by} ({name}) manages {target} and would undo a patch. Make this change in its source: {patch}",
-  changeHelmValue: "Merge these fields into the Helm value {value}, and upgrade the release: {fields}",
+  changeHelmValue: "Change the Helm value {value}, and upgrade the release: {changes}",
+  removeFields: "remove {names}",
+  setFields: "set {fields}",
   lastEvent: "last event: {message}",
   more: "… and {count} more",
   pools: "Pools",
@@ -134,7 +136,9 @@ const korean: Readonly<Record<TextKey, string>> = {
   noServices: "LoadBalancer 타입 서비스: 없음",
   changeAtSource:
     "{target} 오브젝트는 {by}({name})에서 관리하므로 패치가 되돌려집니다. 원본을 다음과 같이 바꾸세요: {patch}",
-  changeHelmValue: "Helm의 {value} 값에 다음 필드를 병합하고 릴리스를 업그레이드하세요: {fields}",
+  changeHelmValue: "Helm의 {value} 값을 바꾸고 릴리스를 업그레이드하세요: {changes}",
+  removeFields: "{names} 제거",
+  setFields: "{fields} 설정",
   lastEvent: "마지막 이벤트: {message}",
   more: "… 그 밖에 {count}개",
   pools: "풀",

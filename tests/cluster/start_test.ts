@@ -130,11 +130,12 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
       await admin.run(`sed -i s/192.168.1.220-192.168.1.229/192.168.1.13-192.168.1.19/ metallb-values.yaml
         echo '  l2Advertisements: { first-pool: { interfaces: [ens192] } }' >> metallb-values.yaml
         ${upgrade}`);
-      const remedy = /into the Helm value (\S+), and upgrade the release: (.*)/;
-      const said = await untilSaid("status", remedy);
+      const said = await untilSaid(
+        "status",
+        /value configuration.l2Advertisements.first-pool, .*: remove interfaces/,
+      );
       expect(said).toMatch(/contains InternalIPs.* in the value configuration.layer2Addresses/);
-      const [, value, fields] = said.match(remedy);
-      await admin.run(`${upgrade} --set-json '${value}=${fields}'`);
+      await admin.run(`sed -i 's/interfaces: .ens192.//' metallb-values.yaml\n${upgrade}`);
       await untilSaid("status", "reachable 2, down 0");
       await untilAnswered("192.168.1.240");
     });
