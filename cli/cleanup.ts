@@ -1,5 +1,4 @@
 import { Command } from "commander";
-import { systemClock } from "#clock/mod.ts";
 import { type ClusterFlags, withCluster } from "./cluster_flags.ts";
 import { connect } from "./connect.ts";
 import { commandName } from "./translate.ts";
@@ -24,7 +23,7 @@ export function cleanupCommand(version: string): Command {
       const { namespace, yes } = flags;
       const { client } = await connect(flags, `metallb/${version}`);
 
-      await waitForPods(client, systemClock, console.warn);
+      await waitForPods(client, Bun.sleep, console.warn);
       const leftovers = await findLeftovers(client, namespace);
       if (leftovers.length === 0) return console.log(translate("clean"));
 

@@ -5,7 +5,6 @@
  * Pods afterwards, one by one. So a Pod that is not terminating yet means a running installation only if nothing changes for a while.
  */
 import type { V1PodStatus } from "@kubernetes/client-node";
-import { type Clock, sleep } from "#clock/mod.ts";
 import { type KubeClient, type KubeObject, resources } from "#k8s/mod.ts";
 import { translate } from "./texts.ts";
 
@@ -21,24 +20,25 @@ const timeoutsMs = { running: 5_000, stuck: 60_000 } as const;
 /** Throws if MetalLB is still installed, or if a Pod does not end. `report` is called once if there is a Pod to wait for. */
 export async function waitForPods(
   client: KubeClient,
-  clock: Clock,
+  sleep: (ms: number) => Promise<void>,
   report: (text: string) => void,
 ): Promise<void> {
-  let [fewestSteps, progressAt, hasReported] = [Number.POSITIVE_INFINITY, clock.steady(), false];
+  let [fewestSteps, idleMs, hasReported] = [Number.POSITIVE_INFINITY, 0, false];
   for (let pods = await livePods(client); pods.length > 0; pods = await livePods(client)) {
     const running = pods.filter(({ metadata }) => !metadata.deletionTimestamp);
     // A running Pod has two steps left: it is deleted, and then it ends.
     const steps = pods.length + running.length;
-    if (steps < fewestSteps) [fewestSteps, progressAt] = [steps, clock.steady()];
+    if (steps < fewestSteps) [fewestSteps, idleMs] = [steps, 0];
     const [obstacle, named] =
       running.length > 0 ? (["running", running] as const) : (["stuck", pods] as const);
-    if (clock.steady() - progressAt >= timeoutsMs[obstacle])
+    if (idleMs >= timeoutsMs[obstacle])
       throw new Error(translate(obstacle, { pods: named.map(nameOf).join(", ") }));
     if (running.length === 0 && !hasReported) {
       report(translate("waiting", { count: pods.length }));
       hasReported = true;
     }
-    await sleep(clock, pollMs, new AbortController().signal);
+    await sleep(pollMs);
+    idleMs += pollMs;
   }
 }
 

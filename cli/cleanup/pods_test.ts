@@ -15,7 +15,7 @@ function cleanupWith(...names: string[]) {
   for (const name of names) put(name);
   const said: string[] = [];
   const say = (text: string) => said.push(text);
-  waitForPods(client, clock, say).then(
+  waitForPods(client, (ms) => new Promise((resolve) => clock.after(ms, resolve)), say).then(
     () => say("done"),
     (error) => say(error.message),
   );
@@ -32,7 +32,7 @@ test("an evicted Pod is no obstacle", async () => {
   const client = new MemoryApi();
   const metadata = { name: "a", namespace, labels: { app: "metallb", component: "controller" } };
   client.put(resources.pods, { metadata, status: { phase: "Failed" } });
-  expect(await waitForPods(client, new ManualClock(), console.warn)).toBeUndefined();
+  expect(await waitForPods(client, Bun.sleep, console.warn)).toBeUndefined();
 });
 
 test("it waits while a slow garbage collector deletes the Pods, and until they have ended", async () => {
