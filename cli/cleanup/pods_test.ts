@@ -32,7 +32,9 @@ test("an evicted Pod is no obstacle", async () => {
   const client = new MemoryApi();
   const metadata = { name: "a", namespace, labels: { app: "metallb", component: "controller" } };
   client.put(resources.pods, { metadata, status: { phase: "Failed" } });
-  expect(await waitForPods(client, Bun.sleep, console.warn)).toBeUndefined();
+  expect(
+    await waitForPods(client, () => Promise.reject(new Error("it waits")), console.warn),
+  ).toBeUndefined();
 });
 
 test("it waits while a slow garbage collector deletes the Pods, and until they have ended", async () => {

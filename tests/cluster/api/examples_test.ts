@@ -92,7 +92,15 @@ describe.skipIf(lacking !== undefined)(
       const peers = (await objects(resources.bgpPeers)).filter(
         (peer) => peer.metadata.name === metadata.name,
       );
-      const { config, issues } = parseConfig({ peers });
+      const others = {
+        pools: [],
+        l2Advertisements: [],
+        bgpAdvertisements: [],
+        bfdProfiles: [],
+        communities: [],
+        secrets: [],
+      };
+      const { config, issues } = parseConfig({ ...others, peers });
       expect(issues).toEqual([]);
       expect(config.peers).toMatchObject([{ holdTimeMs: 90_000 }]);
     });
@@ -128,7 +136,7 @@ describe.skipIf(lacking !== undefined)(
       expect(assigned["any-address"]).not.toBe(assigned["local-traffic"]);
     });
 
-    test("kubectl get shows MetalLB's columns", async () => {
+    test("kubectl get shows MetalLB's columns, and a pool's usage after them", async () => {
       const columns = async (kind: string) =>
         (await plane.kubectl("get", kind, "-n", namespace)).split("\n")[0]?.split(/ {2,}/) ?? [];
       await eventually(
@@ -142,6 +150,9 @@ describe.skipIf(lacking !== undefined)(
         "AUTO ASSIGN",
         "AVOID BUGGY IPS",
         "ADDRESSES",
+        "ASSIGNED IPV4",
+        "AVAILABLE IPV4",
+        "ASSIGNED IPV6",
       ]);
       expect(await columns("bgppeers")).toEqual(["NAME", "ADDRESS", "ASN", "BFD PROFILE", "MULTI HOPS"]);
       expect(await columns("configurationstates")).toEqual(["NAME", "RESULT", "ERRORSUMMARY", "AGE"]);
