@@ -1,10 +1,8 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import { servicePhases } from "#core/cluster/mod.ts";
-import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
-import { isEqual } from "#core/equal/mod.ts";
+import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
-import { problemLink, rowOf } from "#core/problem/mod.ts";
 import {
   forecastOf,
   isJustCreated,
@@ -15,33 +13,26 @@ import {
   otherClassCount,
   overview,
   type PoolSummary,
-  type Problem,
-  type Remedy,
   type SpeakerRow,
   servicePage,
   speakerRows,
 } from "#core/report/mod.ts";
 import { downCount, sessionCondition } from "#core/report/shapes/mod.ts";
-import { shell } from "#core/shell/mod.ts";
-import { effectTexts, problemDetails, problemTitle, type Words } from "#server/mod.ts";
+import type { Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { commandName } from "../translate.ts";
-import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
+import { readAnnounceFailures } from "./announce_failures.ts";
 import { forecastLines } from "./forecast_lines.ts";
+import { findingLines, problemLines } from "./problem_lines.ts";
 import { safeModeLines } from "./safe_mode_lines.ts";
+import { more, shownMax } from "./shown_max.ts";
 import type { TextKey, Translate, Wording } from "./texts.ts";
-
-/** Longer lists are truncated, so their problems come first. */
-const shownMax = 20;
 
 export interface ClusterStatus {
   text: string;
   /** Whether there is a problem that cannot be intended or that Services suffer from, or something is not known. */
   needsAttention: boolean;
 }
-
-/** These have a section of their own, and are listed as problems only if Services suffer. */
-const inOtherSections: ReadonlySet<Problem["kind"]> = new Set(["config-rejected", "config-lint"] as const);
 
 /** The cluster on one screen: problems are listed with their reasons, everything else is only counted. */
 export async function statusText(reading: ClusterReading, words: Wording): Promise<ClusterStatus> {
@@ -86,7 +77,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
       "rejectedBySpeakers",
       rejectedBySpeakers.map(({ message, nodes }) => `${message} (${nodes.join(", ")})`),
     ),
-    findingLines(findings, problems, connection.namespace, words),
+    findingLines(findings, { state, problems, namespace: connection.namespace }, words),
     problemLines("hints", hints, { failures, namespace: connection.namespace }, words),
     titled("unwritten", unwritten),
     titled("refused", refused),
@@ -128,90 +119,6 @@ function unwrittenDecisions(state: ClusterState): Decision[] {
   return [...allocations.decisions()].filter(
     ({ service, needsWrite }) => needsWrite && !isPaused(service) && !isJustCreated(state, service),
   );
-}
-
-/** The console's cards: a headline, and below it the effect, the cause and the remedy. */
-function problemLines(
-  heading: TextKey,
-  problems: readonly Problem[],
-  { failures, namespace }: { failures: AnnounceFailures; namespace: string },
-  words: Wording,
-): string[] {
-  const { translate } = words;
-  const all = problems.filter(({ kind, effect }) => effect || !inOtherSections.has(kind));
-  const lines = all.slice(0, shownMax).flatMap((problem) => {
-    const { code, why, effect, remedy } = problem;
-    const { title, subject } = problemTitle(problem, words);
-    const message = lastFailureOf(failures.get(problem.subject) ?? [], why);
-    const { ours, quoted } = problemDetails(problem, words);
-    const cause =
-      message === undefined
-        ? [why && words.headline(why), ...ours, quoted].flatMap((line) => line || [])
-        : [translate("lastEvent", { message })];
-    const { down = 0, waiting = 0, partial = 0, losing = 0, services = [] } = effect ?? {};
-    const examples = [
-      ...services,
-      ...(down + waiting + partial + losing > services.length ? ["…"] : []),
-    ].join(", ");
-    return [
-      `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}`,
-      ...(effect && examples !== problem.subject
-        ? [`      ${[effectTexts(problem, words).join(", "), examples].filter(Boolean).join(": ")}`]
-        : []),
-      ...cause.map((line) => `      ${line}`),
-      `      ${words.t("problems.remedy")}: ${words.remedy(problem)}`,
-      ...commandLines(remedy, namespace, words),
-      `      ${problemLink(code, words.language)}`,
-    ].map(printable);
-  });
-  return all.length === 0 ? [] : [translate(heading), ...lines, ...more(all.length - shownMax, translate)];
-}
-
-/** The warnings about the configuration, each with its command unless a problem above has it. */
-function findingLines(
-  findings: readonly ConfigFinding[],
-  problems: readonly Problem[],
-  namespace: string,
-  words: Wording,
-): string[] {
-  const all = findings.filter(({ why }) => rowOf(why)?.kind === "config-lint");
-  if (all.length === 0) return [];
-  const lines = all.slice(0, shownMax).flatMap(({ kind, name, why }) => {
-    const problem = problems.find(
-      (each) => !each.effect && isEqual(each.about, { kind, name }) && isEqual(each.why, why),
-    );
-    return [
-      `  ! ${kind} ${name}: ${words.reason(why)} (${problemLink(why.code, words.language)})`,
-      ...commandLines(problem?.remedy, namespace, words),
-    ].map(printable);
-  });
-  const { translate } = words;
-  return [
-    translate("findings"),
-    ...lines,
-    ...more(all.length - shownMax, translate),
-    `  ${translate("silence")}`,
-  ];
-}
-
-function commandLines(remedy: Remedy | undefined, namespace: string, words: Wording): string[] {
-  const command = remedy && commandOf(remedy, namespace, words.translate);
-  return command ? [`      ${words.reason(remedy.label)}: ${command}`] : [];
-}
-
-function commandOf(
-  { target, patch, object, owner }: Remedy,
-  ownNamespace: string,
-  translate: Translate,
-): string | undefined {
-  const { kind, name, namespace = ownNamespace } = target;
-  if (owner)
-    return translate("changeAtSource", { ...owner, target: `${kind} ${name}`, patch: JSON.stringify(patch) });
-  const kubectl = kind === "Node" ? "kubectl" : shell`kubectl -n ${namespace}`;
-  // Other products have a kind BGPPeer too.
-  const resource = kind.toLowerCase() + (kind === "Service" || kind === "Node" ? "" : ".metallb.io");
-  if (patch) return kubectl + shell` patch ${resource} ${name} --type merge -p ${JSON.stringify(patch)}`;
-  return object && [shell`printf %s ${JSON.stringify(object)} |`, kubectl, "create -f -"].join(" ");
 }
 
 /** What this reading cannot know. */
@@ -390,8 +297,4 @@ export function unwrittenLine(state: ClusterState, decision: Decision, translate
 function issueLine({ kind, name, path, message, why }: ConfigIssue, words: Words): string {
   if (why && words.language !== "en") return `${kind} ${name}: ${path}: ${words.reason(why)}`;
   return message.startsWith(path) ? `${kind} ${name}: ${message}` : `${kind} ${name}: ${path}: ${message}`;
-}
-
-function more(count: number, translate: Translate): string[] {
-  return count > 0 ? [`  ${translate("more", { count })}`] : [];
 }

@@ -41,7 +41,13 @@ export interface Words {
   /** Why a BGP session has failed, without the protocol's own words. */
   sessionCause(error: { readonly text: string; readonly why?: Reason }): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
-  remedy(problem: { readonly code: ProblemCode; readonly why?: Reason }): string;
+  remedy(problem: {
+    readonly code: ProblemCode;
+    readonly why?: Reason;
+    readonly helmValues?: readonly string[];
+  }): string;
+  /** "a or b". */
+  either(choices: readonly string[]): string;
   number(value: number): string;
   count(decimal: string): string;
   share(used: number, totalDecimal: string): string;
@@ -73,6 +79,14 @@ function wordsOf(language: Language): Words {
     const text = fill(template, { ...params, ...(protocol && { protocol }), ...(error && { error }) });
     return text.replaceAll(hiddenValue, "(비공개)");
   };
+  const either = (choices: readonly string[]): string => choices.join(language === "ko" ? " 또는 " : " or ");
+  const remedyOf = (code: ProblemCode, why: Reason): string => {
+    const { remedy } = rowOf(why) ?? problemTable[code];
+    const { node } = why.params;
+    const ofNode = remedy === seeExplain && node !== undefined && exclusionRemedyKey(why.code);
+    if (!ofNode) return sentence(remedy[language], why);
+    return sentence(messages[ofNode].replace(/\.$/, ""), reason(why.code, { nodes: node }));
+  };
   const causeTemplate = (why: Reason): string => rowOf(why)?.text[language] ?? reasons[why.code];
   return {
     language,
@@ -100,13 +114,13 @@ function wordsOf(language: Language): Words {
     },
     sessionCause: ({ text, why }) =>
       why ? `${sentence(reasons[why.code], why)}.` : messages[sessionCauseKey(text)],
-    remedy({ code, why = reason(code) }) {
-      const { remedy } = rowOf(why) ?? problemTable[code];
-      const { node } = why.params;
-      const ofNode = remedy === seeExplain && node !== undefined && exclusionRemedyKey(why.code);
-      if (!ofNode) return sentence(remedy[language], why);
-      return sentence(messages[ofNode].replace(/\.$/, ""), reason(why.code, { nodes: node }));
+    remedy({ code, why = reason(code), helmValues }) {
+      const text = remedyOf(code, why);
+      return helmValues
+        ? `${text}. ${fill(messages["problems.inHelmValue"], { value: either(helmValues) })}`
+        : text;
     },
+    either,
     number,
     count: (decimal) => formatCount(language, decimal),
     share: formatShare,

@@ -9,7 +9,6 @@ import {
   trafficIn,
   trafficTables,
 } from "#core/traffic/mod.ts";
-import { inTurn } from "../run_all/runs.ts";
 import { eventually } from "../support/eventually.ts";
 import { LineProcess } from "../support/line_process.ts";
 import { must, run } from "../support/run.ts";

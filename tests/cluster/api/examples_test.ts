@@ -71,7 +71,38 @@ describe.skipIf(lacking !== undefined)(
       expect(issues).toEqual([]);
       expect(lint(config)).toEqual([]);
       expect(config.peers.find(({ name }) => name === "far-away")?.password).toBe("an-example-only");
-      expect(config.peers.find(({ name }) => name === "older-version")?.holdTimeMs).toBe(90_000);
+    });
+
+    // No example has this version, because it lacks graceful restart.
+    test("a BGPPeer of v1beta1 is still served", async () => {
+      const nodeSelectors = [{ matchLabels: { "kubernetes.io/hostname": "node-a" } }];
+      const timers = { holdTime: "90s", keepaliveTime: "30s" };
+      const spec = {
+        myASN: 64500,
+        peerASN: 64505,
+        peerAddress: "10.0.3.1",
+        peerPort: 179,
+        ...timers,
+        nodeSelectors,
+      };
+      const metadata = { name: "older-version", namespace };
+      await plane.apply(
+        JSON.stringify({ apiVersion: "metallb.io/v1beta1", kind: "BGPPeer", metadata, spec }),
+      );
+      const peers = (await objects(resources.bgpPeers)).filter(
+        (peer) => peer.metadata.name === metadata.name,
+      );
+      const others = {
+        pools: [],
+        l2Advertisements: [],
+        bgpAdvertisements: [],
+        bfdProfiles: [],
+        communities: [],
+        secrets: [],
+      };
+      const { config, issues } = parseConfig({ ...others, peers });
+      expect(issues).toEqual([]);
+      expect(config.peers).toMatchObject([{ holdTimeMs: 90_000 }]);
     });
 
     test("the Services of the examples have the addresses that they request", async () => {
@@ -105,7 +136,7 @@ describe.skipIf(lacking !== undefined)(
       expect(assigned["any-address"]).not.toBe(assigned["local-traffic"]);
     });
 
-    test("kubectl get shows MetalLB's columns", async () => {
+    test("kubectl get shows MetalLB's columns, and a pool's usage after them", async () => {
       const columns = async (kind: string) =>
         (await plane.kubectl("get", kind, "-n", namespace)).split("\n")[0]?.split(/ {2,}/) ?? [];
       await eventually(
@@ -119,6 +150,9 @@ describe.skipIf(lacking !== undefined)(
         "AUTO ASSIGN",
         "AVOID BUGGY IPS",
         "ADDRESSES",
+        "ASSIGNED IPV4",
+        "AVAILABLE IPV4",
+        "ASSIGNED IPV6",
       ]);
       expect(await columns("bgppeers")).toEqual(["NAME", "ADDRESS", "ASN", "BFD PROFILE", "MULTI HOPS"]);
       expect(await columns("configurationstates")).toEqual(["NAME", "RESULT", "ERRORSUMMARY", "AGE"]);
