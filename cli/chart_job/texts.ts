@@ -3,6 +3,7 @@ import { translator } from "../translate.ts";
 const english = {
   applied: "{object} applied",
   deleted: "{object} deleted",
+  notRecorded: "The result could not be stored for metallb status: {error}",
   refused: "Nothing was changed, because the value configuration is wrong:",
   inUse:
     "Nothing was changed, because the values lack what Services use ({count} in all). If you mean it, set configuration.removeInUse=true.",
@@ -15,6 +16,7 @@ const english = {
 const korean: Readonly<Record<keyof typeof english, string>> = {
   applied: "{object} 적용됨",
   deleted: "{object} 삭제됨",
+  notRecorded: "metallb status가 읽을 결과를 저장하지 못했습니다: {error}",
   refused: "configuration 값이 잘못되어 아무것도 바꾸지 않았습니다:",
   inUse:
     "서비스 {count}개가 쓰는 항목이 값에 없어 아무것도 바꾸지 않았습니다. 의도한 것이면 configuration.removeInUse=true를 설정하세요.",

@@ -7,7 +7,7 @@ import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
 import type { KnownFailure } from "./known_failures.ts";
 import type { PodLoss } from "./lost_pods.ts";
-import type { LoggedFault, OwnPod, PodRefusal } from "./own_pods.ts";
+import type { LoggedFault, OwnPod, PodRefusal, UnappliedValues } from "./own_pods.ts";
 import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
 import type { ReportEvent, SpeakerRefusal } from "./speaker_reports.ts";
 import type { StaleRoutes } from "./types.ts";
@@ -70,6 +70,7 @@ export type LatestEvent =
       readonly type: "ownPods";
       readonly controllers: readonly OwnPod[];
       readonly refusals: readonly PodRefusal[];
+      readonly unapplied?: UnappliedValues;
     }
   /** A command has read the logs of the controllers that are not ready. */
   | { readonly type: "loggedFaults"; readonly byPod: Readonly<Record<string, LoggedFault>> }

@@ -45,6 +45,7 @@ export const problemKinds = [
   "safe-mode-incomplete",
   "safe-mode-unavailable",
   "speaker-unread",
+  "values-not-applied",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

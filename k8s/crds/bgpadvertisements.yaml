@@ -225,6 +225,8 @@ spec:
             status:
               description: "Whether the object is accepted; written by the controller."
               type: object
+              # Flux takes an object without observedGeneration to be ready.
+              default: { observedGeneration: -1 }
               properties:
                 observedGeneration:
                   description: The metadata.generation that the controller validated last.

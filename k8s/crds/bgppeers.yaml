@@ -138,6 +138,8 @@ spec:
             status:
               description: "Whether the object is accepted; written by the controller."
               type: object
+              # Flux takes an object without observedGeneration to be ready.
+              default: { observedGeneration: -1 }
               properties:
                 establishedOn:
                   description: >-
@@ -375,6 +377,8 @@ spec:
             status:
               description: "Whether the object is accepted; written by the controller."
               type: object
+              # Flux takes an object without observedGeneration to be ready.
+              default: { observedGeneration: -1 }
               properties:
                 establishedOn:
                   description: >-

@@ -201,6 +201,28 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     ).toBe(isEarly);
   });
 
+  test("Argo CD runs one Job, and does not wait until the console's Ingress or Service has an address", async () => {
+    const console = {
+      url: "https://example.net",
+      ingress: { enabled: true },
+      service: { type: "LoadBalancer" },
+    };
+    const jobs = documents(await template({ configuration, console })).filter(({ kind }) => kind === "Job");
+    expect(jobs.map(({ metadata }) => metadata.annotations["argocd.argoproj.io/hook"]).sort()).toEqual([
+      "Skip",
+      "Sync",
+    ]);
+  });
+
+  test("removeInUse changes an object that is no hook, so Argo CD syncs", async () => {
+    const [without, withIt] = await Promise.all(
+      [false, true].map((removeInUse) =>
+        template({ configuration: { ...configuration, removeInUse } }, "--no-hooks"),
+      ),
+    );
+    expect(withIt).not.toBe(without);
+  });
+
   test("check reads the objects of the rendered chart", async () => {
     const text = await template({ configuration: { layer2Addresses: "192.0.2.9-192.0.2.1" } });
     expect(checkManifests([{ file: "all.yaml", text }]).lines).toContainEqual(

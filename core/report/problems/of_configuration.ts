@@ -12,6 +12,7 @@ import { type Detected, type Detector, grouped, problemOf } from "./detected.ts"
 export const configurationDetectors: readonly Detector[] = [
   withoutRoom,
   rejected,
+  unappliedValues,
   (state) => findingsOf(state).map(ofFinding),
 ];
 
@@ -39,6 +40,15 @@ function rejected(state: ClusterState): Detected[] {
     const text = all.map(({ message }) => message).join("; ");
     return { code: "config.rejected", subject: { kind: kind as SubjectKind, name }, text };
   });
+}
+
+function unappliedValues(state: ClusterState): Detected[] {
+  const unapplied = state.latest("ownPods")?.unapplied;
+  if (!unapplied) return [];
+  const { namespace, error } = unapplied;
+  const subject = { kind: "Cluster", name: "Helm values" } as const;
+  if (error === undefined) return [problemOf("chart.not-applied", subject, { namespace })];
+  return [{ ...problemOf("chart.job-failed", subject), text: error.replaceAll("\n", " ") }];
 }
 
 export function ofFinding({ kind, name, why }: ConfigFinding): Detected {

@@ -30,13 +30,25 @@ upgrade that forgets it deletes no pool.
 {{- $name := printf "%s-configuration" (include "metallb.fullname" . | trunc 40 | trimSuffix "-") }}
 {{- $pod := include "metallb.configurationPod" (dict "root" . "name" $name) }}
 {{- $metadata := dict "name" $name "namespace" .Release.Namespace "labels" (include "metallb.labels" . | fromYaml) }}
-# It is no hook, so Argo CD sees a change. It may hold a BGP password.
+{{- /* A hash must not help to guess a password. */}}
+{{- $public := regexReplaceAll `"password":"(\\.|[^"])*"` (toJson $objects) "" }}
+{{- $revision := print $public ($given.removeInUse | default false) | sha256sum | trunc 16 }}
+# The Job adds its result, which "metallb status" reports. It is no hook, so Argo CD syncs when the revision changes.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- merge (dict "name" "metallb-chart-status") $metadata | toYaml | nindent 2 }}
+data:
+  wanted: {{ quote $revision }}
+---
+# It is no hook, so Argo CD also syncs when only a BGP password changes.
 apiVersion: v1
 kind: Secret
 metadata:
   {{- toYaml $metadata | nindent 2 }}
 stringData:
   METALLB_OBJECTS: {{ toJson $objects | quote }}
+  METALLB_REVISION: {{ quote $revision }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -52,6 +64,7 @@ rules:
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, bfdprofiles, communities]
     verbs: [list, create, patch, delete]
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [metallb-chart-status], verbs: [patch] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -96,9 +109,9 @@ spec:
         {{- end }}
 ---
 {{- end }}
-{{- /* A Job cannot be changed, so other values need another name. The name must not help to guess a password. */}}
-{{- $hash := regexReplaceAll `"password":"(\\.|[^"])*"` (toJson $objects) "" | print $pod | sha256sum | trunc 8 }}
-{{- /* Hooks run when all Services of the release have their addresses, so the console's needs a Job that is none. */}}
+{{- /* A Job cannot be changed, so other values need another name. */}}
+{{- $hash := print $pod $public | sha256sum | trunc 8 }}
+{{- /* Helm runs hooks when all Services of the release have their addresses, so the console's needs a Job that is none. */}}
 {{- $needsAddress := eq (dig "service" "type" "" (.Values.console | default (dict))) "LoadBalancer" }}
 {{- range $isHook := $needsAddress | ternary (list true false) (list true) }}
 apiVersion: batch/v1
@@ -109,12 +122,17 @@ metadata:
   labels:
     {{- include "metallb.labels" $ | nindent 4 }}
     app.kubernetes.io/component: configuration
-  {{- if $isHook }}
   annotations:
+    {{- if $isHook }}
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
-  {{- end }}
+    # Argo CD would run Helm's hook only when everything is healthy, and an Ingress may need an address from the first pool for that.
+    argocd.argoproj.io/hook: Sync
+    {{- else }}
+    # Argo CD runs the hook early enough, and would report this Job as out of sync once its name has changed.
+    argocd.argoproj.io/hook: Skip
+    {{- end }}
 spec:
   backoffLimit: 0
   {{- if $isHook }}
@@ -164,6 +182,9 @@ spec:
         - name: METALLB_OBJECTS
           valueFrom:
             secretKeyRef: { name: {{ .name }}, key: METALLB_OBJECTS }
+        - name: METALLB_REVISION
+          valueFrom:
+            secretKeyRef: { name: {{ .name }}, key: METALLB_REVISION }
       terminationMessagePolicy: FallbackToLogsOnError
       {{- with $controller.resources }}
       resources:

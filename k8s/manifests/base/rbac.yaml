@@ -155,6 +155,11 @@ rules:
     resources: [configmaps]
     resourceNames: [metallb-safe-mode]
     verbs: [list, watch]
+  # Whether the Helm chart's Job has applied the value "configuration".
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-chart-status]
+    verbs: [list, watch]
   # The recent history, and the record of incidents.
   - apiGroups: [""]
     resources: [configmaps]

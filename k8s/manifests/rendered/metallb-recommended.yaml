@@ -102,6 +102,8 @@ spec:
                 type: integer
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: Whether the object is accepted; written by the controller.
             properties:
               conditions:
@@ -388,6 +390,8 @@ spec:
                 && (!has(self.aggregationLengthV6) || self.aggregationLengthV6 ==
                 128))'
           status:
+            default:
+              observedGeneration: -1
             description: Whether the object is accepted; written by the controller.
             properties:
               conditions:
@@ -594,6 +598,8 @@ spec:
             - peerAddress
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: Whether the object is accepted; written by the controller.
             properties:
               conditions:
@@ -847,6 +853,8 @@ spec:
             - myASN
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: Whether the object is accepted; written by the controller.
             properties:
               conditions:
@@ -1059,6 +1067,8 @@ spec:
                 type: array
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: Whether the object is accepted; written by the controller.
             properties:
               conditions:
@@ -1409,6 +1419,12 @@ spec:
             - addresses
             type: object
           status:
+            default:
+              assignedIPv4: 0
+              assignedIPv6: 0
+              availableIPv4: 0
+              availableIPv6: 0
+              observedGeneration: -1
             description: How much of the pool is in use; written by the controller.
             properties:
               assignedIPv4:
@@ -1793,6 +1809,8 @@ spec:
                 type: array
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: Whether the object is accepted; written by the controller.
             properties:
               conditions:
@@ -2141,6 +2159,15 @@ rules:
   - ""
   resourceNames:
   - metallb-safe-mode
+  resources:
+  - configmaps
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resourceNames:
+  - metallb-chart-status
   resources:
   - configmaps
   verbs:

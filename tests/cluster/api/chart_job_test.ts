@@ -11,7 +11,7 @@ import { metallbCommand } from "../../program.ts";
 import { eventually } from "../../support/eventually.ts";
 import { type Finished, run } from "../../support/run.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
-import { namespace, pool, root, startController } from "./support.ts";
+import { namespace, pool, root, runMetallb, startController } from "./support.ts";
 
 const missing = ControlPlane.missing() ?? missingPrograms("helm4");
 
@@ -39,6 +39,17 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     await controller?.[Symbol.asyncDispose]();
     await plane?.[Symbol.asyncDispose]();
   });
+
+  const status = async () => (await runMetallb(plane, "status")).stdout.replaceAll(/\s+/g, " ");
+
+  /** The objects other than hooks that differ from the chart's. For Argo CD, they make the Application OutOfSync. */
+  async function outOfSync(configuration: unknown): Promise<string[]> {
+    const objects = documents(await render(configuration)).filter(({ kind }) => kind !== "Job");
+    const manifest = objects.map((object) => JSON.stringify(object)).join("\n");
+    const { code, stdout, stderr } = await plane.tryKubectl(["diff", "-f", "-"], manifest);
+    expect(code, stderr).toBeLessThan(2);
+    return Array.from(stdout.matchAll(/^diff .*\/(.+)$/gm), ([, name]) => name);
+  }
 
   async function install(configuration: unknown): Promise<Finished> {
     const manifest = await render(configuration);
@@ -121,6 +132,22 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     expect(await specs()).toBe(before);
   }
 
+  /** `status` and a comparison with the chart show a value that is not applied, also when the Job is gone. */
+  async function reportUnappliedValues(): Promise<void> {
+    const wrong = { ipAddressPools: { c: { addresses: ["10.0.0.0/24"], autoAsign: false } } };
+    await plane.apply(await render(wrong));
+    expect(await status()).toContain("has not applied the Helm value configuration yet");
+    expect((await install(wrong)).code).toBe(1);
+    await own("delete", "jobs", "--all");
+    expect(await status()).toMatch(/could not apply the Helm value configuration.*autoAsign/);
+    expect(await outOfSync(wrong)).toEqual([`v1.ConfigMap.${namespace}.metallb-chart-status`]);
+
+    const right = { layer2Addresses: range };
+    await expectInstalled(right);
+    expect(await status()).not.toContain("Helm value configuration");
+    expect(await outOfSync(right)).toEqual([]);
+  }
+
   /** An upgrade changes a pool in place, and deletes what the values no longer have. */
   async function changePool(): Promise<void> {
     const { uid } = (await get("ipaddresspool/first-pool")).metadata;
@@ -192,6 +219,7 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     await createObjects();
     await refuseWrongValues();
     await changePool();
+    await reportUnappliedValues();
     await moveRange();
     await keepWhatIsUsed();
     await deleteObjects();

@@ -195,11 +195,38 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     expect((await statusOf("ipaddresspool/second")).observedGeneration).toBe(2);
   }
 
+  /** Flux takes an object to be ready unless its observedGeneration exists and differs from its generation. */
+  async function waitWithoutController(): Promise<void> {
+    await controller?.stop();
+    controller = undefined;
+    const peer = { myASN: 64500, peerASN: 64501, peerAddress: "192.0.2.253" };
+    const objects = [
+      pool("unseen", "192.0.2.64/29"),
+      object("BGPPeer", "unseen", peer).replace("v1beta1", "v1beta2"),
+      ...["L2Advertisement", "BGPAdvertisement", "BFDProfile", "Community"].map((kind) =>
+        object(kind, "unseen", {}),
+      ),
+    ];
+    await plane.apply(objects.join("\n"));
+    const observed = () =>
+      own(
+        "get",
+        kinds,
+        "--field-selector=metadata.name=unseen",
+        "-o=jsonpath={.items[*].status.observedGeneration}",
+      );
+    expect(await observed()).toBe("-1 -1 -1 -1 -1 -1");
+    await restart();
+    await wait("Ready", kinds, "--all");
+    expect(await observed()).toBe("1 1 1 1 1 1");
+  }
+
   test("follows an upgrade of rights and definitions, a restart, a rejection and its correction", async () => {
     await startOnEarlierRelease();
     await upgradeRights();
     await upgradeDefinitions();
     await restartWithoutWrites();
     await rejectAndCorrect();
+    await waitWithoutController();
   }, 600_000);
 });

@@ -185,6 +185,8 @@ spec:
             status:
               description: "How much of the pool is in use; written by the controller."
               type: object
+              # Flux takes an object without observedGeneration to be ready.
+              default: { observedGeneration: -1, assignedIPv4: 0, assignedIPv6: 0, availableIPv4: 0, availableIPv6: 0 }
               properties:
                 assignedIPv4:
                   description: "IPv4 addresses that Services hold; a shared one counts once."
