@@ -108,11 +108,11 @@ export const findingTexts = {
     severity: "note",
     en: [
       "installed by Helm, release {release}",
-      "run `helm upgrade {release}` with our chart; never helm uninstall, which deletes the CRDs and all pools",
+      "run `helm upgrade {release}` with our chart, or follow docs/gitops.md if Flux manages the release; never helm uninstall, which deletes the CRDs and all pools",
     ],
     ko: [
       "Helm 릴리스 {release} 이름으로 설치되어 있습니다",
-      "새 차트로 `helm upgrade {release}` 명령을 실행하세요. helm uninstall은 CRD와 모든 풀을 지우므로 쓰지 마세요",
+      "새 차트로 `helm upgrade {release}` 명령을 실행하세요. Flux가 관리하는 릴리스라면 docs/ko/gitops.md를 따르세요. helm uninstall은 CRD와 모든 풀을 지우므로 쓰지 마세요",
     ],
   },
   "metallb.sidecars": {
