@@ -185,6 +185,7 @@ spec:
         - name: METALLB_REVISION
           valueFrom:
             secretKeyRef: { name: {{ .name }}, key: METALLB_REVISION }
+      terminationMessagePath: /dev/termination-log
       terminationMessagePolicy: FallbackToLogsOnError
       {{- with $controller.resources }}
       resources:

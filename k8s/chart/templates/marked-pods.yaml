@@ -49,7 +49,11 @@ metadata:
     {{- include "metallb.labels" . | nindent 4 }}
 spec:
   failurePolicy: Fail
+  # GitOps tools compare this structure as a whole, so it states the API server's defaults.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]

@@ -6,7 +6,11 @@ metadata:
   labels: { app: metallb }
 spec:
   failurePolicy: Fail
+  # GitOps tools compare this structure as a whole, so it states the API server's defaults.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]

@@ -2896,6 +2896,9 @@ spec:
   - expression: request.userInfo.username == 'system:serviceaccount:metallb-system:controller'
     name: controller
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
     - apiGroups:
       - ""

@@ -119,7 +119,10 @@ describe.skipIf(lacking !== undefined)(
     ])("the chart with %s", async (_, release, values) => {
       const chart = `${root}/k8s/chart`;
       const { objects } = await renderChart({ chart, release, namespace: "metallb-system", values });
-      expect(await differing(objects)).toEqual([]);
+      // The API server allocates node ports, so no chart can state them. Tools merge a Service's ports by their numbers.
+      expect((await differing(objects)).filter((path) => !/^Service\/.*\.nodePort = /.test(path))).toEqual(
+        [],
+      );
     });
 
     test.each(Object.keys(renderedFiles))("%s", async (name) => {
