@@ -111,6 +111,16 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     await install(
       await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),
     );
+    // docs/versions.md asks admins who keep their own roles for this right.
+    await own(
+      "create",
+      "role",
+      "cert",
+      "--verb=list,watch",
+      "--resource=secrets",
+      "--resource-name=metallb-webhook-cert",
+    );
+    await own("create", "rolebinding", "cert", "--role=cert", `--serviceaccount=${namespace}:controller`);
     // The first list of a new kind fills the server's cache, and the controller warns if it has to wait for that.
     await own("get", kinds);
     using log = spyOn(process.stdout, "write");
