@@ -46,6 +46,7 @@ export const problemKinds = [
   "safe-mode-unavailable",
   "speaker-unread",
   "no-bfd",
+  "values-not-applied",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 
