@@ -75,6 +75,8 @@ export const en = {
   "router.link": "Router's configuration",
   "router.title": "Router's configuration for BGPPeer {peer}",
   "router.hint": "The router accepts the nodes' routes and sends them none. A new node needs its own lines.",
+  "router.firewall":
+    "The nodes reply directly to clients in their own subnet, so a stateful firewall on the router can stall those connections. See docs/bgp.md#clients-in-the-nodes-subnet.",
   "router.password": "Replace PASSWORD with the BGPPeer's password.",
   "router.frr": "Add to frr.conf, or paste after configure in vtysh",
   "router.bird": "Add to bird.conf, then run birdc configure",
@@ -170,6 +172,8 @@ export const ko: Record<keyof typeof en, string> = {
   "router.title": "BGPPeer {peer}의 라우터 설정",
   "router.hint":
     "라우터는 노드의 경로를 받기만 하고 보내지 않습니다. 노드를 추가하면 그 노드의 줄도 추가하세요.",
+  "router.firewall":
+    "노드는 같은 서브넷의 클라이언트에 직접 응답하므로, 라우터의 상태 기반 방화벽 때문에 이런 연결이 멈출 수 있습니다(docs/ko/bgp.md#노드의-서브넷에-있는-클라이언트).",
   "router.password": "PASSWORD 자리에 BGPPeer의 비밀번호를 넣으세요.",
   "router.frr": "frr.conf에 추가하거나 vtysh의 configure 모드에 붙여 넣으세요",
   "router.bird": "bird.conf에 추가한 뒤 birdc configure를 실행하세요",

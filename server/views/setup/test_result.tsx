@@ -8,6 +8,7 @@ import { RequestId, slowForm } from "../actions/change_button.tsx";
 import type { Finding } from "../diagnostics.tsx";
 import { Code, Section } from "../parts/blocks.tsx";
 import { Clock, Mark, QuotedLine } from "../parts/inline.tsx";
+import { Prose } from "../parts/prose.tsx";
 import { editPath, poolPath } from "../paths.ts";
 import { ProblemCards } from "../problems.tsx";
 import { may, t, words } from "../reader.ts";
@@ -152,6 +153,9 @@ export function RouterTexts({ side }: { side: RouterSide }) {
     <>
       <p class="lead">
         {t("router.hint")} {side.hasPassword ? t("router.password") : null}
+      </p>
+      <p>
+        <Prose text={t("router.firewall")} />
       </p>
       <div class="routers">
         {routers.map(({ program, title, wasRun }) => (

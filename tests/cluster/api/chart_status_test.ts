@@ -3,14 +3,13 @@ import { expect, test } from "bun:test";
 import { chartStatusName, connectKubernetes, resources, unappliedValuesView } from "#k8s/mod.ts";
 import { recordResult } from "../../../cli/chart_job/record_result.ts";
 import { helms, runHelm } from "../../helm/mod.ts";
-import { missingHistory, releases } from "../../released/release.ts";
+import { missingHistory, previousRelease } from "../../released/release.ts";
 import { must } from "../../support/run.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
 import { namespace, root } from "./support.ts";
 
 const missing = ControlPlane.missing() ?? missingPrograms(...helms) ?? missingHistory();
 /** The last release without the ConfigMap. */
-const earlier = releases.find((commit) => commit.startsWith("beda2d0a"));
 
 test.skipIf(missing !== undefined).each(helms)(
   `%s upgrades from an earlier release, repeats a failed upgrade, and rolls back${missing ? `: needs ${missing}` : ""}`,
@@ -33,7 +32,7 @@ test.skipIf(missing !== undefined).each(helms)(
       "archive",
       "-o",
       archive,
-      `${earlier}:k8s`,
+      `${previousRelease}:k8s`,
       "chart",
     ]);
     await must(["tar", "-xf", archive, "-C", layout.directory]);
