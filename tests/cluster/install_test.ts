@@ -212,7 +212,10 @@ async function expectHistoryInNewPod(): Promise<void> {
   expect(before.kind).toBe("allocated");
   await admin.run("kubectl -n metallb-system rollout restart deployment/metallb-controller");
   await untilRolledOut();
-  expect(await until("the console answers", history)).toContainEqual(before);
+  // Each controller has recorded the allocation at its own time, and they agree on one of these.
+  const after = (await until("the console answers", history)).findLast(isOfBrief);
+  expect(after).toEqual({ ...before, at: after.at, startedAt: after.at });
+  expect(Math.abs(after.at - before.at)).toBeLessThan(1_000);
 }
 
 async function expectAddressWithoutTheVolume(): Promise<void> {
