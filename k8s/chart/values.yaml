@@ -284,6 +284,8 @@ speaker:
   nodeSelector: {}
   tolerations: []
   priorityClassName: system-node-critical
+  # Keep it above the longest metallb.io/graceful-shutdown-time of your BGPPeers.
+  terminationGracePeriodSeconds: 5
   runtimeClassName: ""
   affinity: {}
   podAnnotations: {}

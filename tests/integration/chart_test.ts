@@ -140,6 +140,15 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     }
   });
 
+  test("the speakers have 5 s to stop, or the time of the values", async () => {
+    const graceOf = async (values: Values) =>
+      (await render(values)).objects.find(({ kind }) => kind === "DaemonSet").spec.template.spec
+        .terminationGracePeriodSeconds;
+    expect([await graceOf({}), await graceOf({ speaker: { terminationGracePeriodSeconds: 35 } })]).toEqual([
+      5, 35,
+    ]);
+  });
+
   test("a release named metallb has MetalLB's names", async () => {
     const { objects } = await render();
     expect(names(objects)).toEqual(

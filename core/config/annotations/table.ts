@@ -459,8 +459,8 @@ export const peerAnnotations = {
     default: "0s",
     example: "5s",
     help: {
-      en: "Before a planned stop, routes carry GRACEFUL_SHUTDOWN (RFC 8326) for this time. The speaker's `terminationGracePeriodSeconds` must be longer",
-      ko: "계획된 종료 전에 이 시간 동안 경로에 GRACEFUL_SHUTDOWN(RFC 8326)을 붙입니다. 스피커의 `terminationGracePeriodSeconds`가 더 길어야 합니다",
+      en: "Before a planned stop, routes carry GRACEFUL_SHUTDOWN (RFC 8326) for this time. For 5s or more, raise the Helm value `speaker.terminationGracePeriodSeconds` above it",
+      ko: "계획된 종료 전에 이 시간 동안 경로에 GRACEFUL_SHUTDOWN(RFC 8326)을 붙입니다. 5s 이상이면 Helm 값 `speaker.terminationGracePeriodSeconds`를 이보다 길게 설정하세요",
     },
   }),
   longLived: annotation("long-lived-stale-time", {

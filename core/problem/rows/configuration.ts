@@ -144,8 +144,8 @@ export const configurationRows = {
       ko: "metallb.io/graceful-shutdown-time 값은 {wanted}이지만 종료 중인 스피커는 {limit} 뒤에 강제 종료됩니다",
     },
     remedy: {
-      en: "Shorten the time, or raise terminationGracePeriodSeconds in the speakers' DaemonSet",
-      ko: "이 시간을 줄이거나 스피커 DaemonSet의 terminationGracePeriodSeconds를 늘리세요",
+      en: "Shorten the time, or raise terminationGracePeriodSeconds in the speakers' DaemonSet (Helm: speaker.terminationGracePeriodSeconds)",
+      ko: "이 시간을 줄이거나 스피커 DaemonSet의 terminationGracePeriodSeconds를 늘리세요(Helm: speaker.terminationGracePeriodSeconds)",
     },
   },
   "lint.cidr-start": {

@@ -41,7 +41,7 @@ spec:
       {{- end }}
       hostNetwork: true
       # Time to hand over addresses and to close BGP sessions.
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: {{ .Values.speaker.terminationGracePeriodSeconds | default 5 }}
       nodeSelector:
         {{- include "metallb.over" (list .Values.speaker.nodeSelector (dict "kubernetes.io/os" "linux")) | nindent 8 }}
       {{- if or .Values.speaker.tolerateMaster .Values.speaker.tolerations }}
