@@ -38,6 +38,12 @@ export class AnnouncementRecorder {
     private readonly add: (entry: Recorded) => void,
   ) {}
 
+  /** Expects a first announcement of each address that no node announces yet. */
+  allocated(addresses: readonly string[], at: WallMs): void {
+    for (const address of addresses)
+      if (answeringFor(this.state, address).length === 0) this.#told.getOrInsert(address, { at });
+  }
+
   /** Records what the speakers' reports have gained since the last call. */
   compare(now: WallMs): void {
     for (const report of this.state.speakers.announcers.states()) this.#read(report);
@@ -63,7 +69,7 @@ export class AnnouncementRecorder {
         continue;
       }
       last.differsSince ??= now;
-      const lostAt = last.to === undefined ? last.at : undefined;
+      const lostAt = last.to === undefined && last.from !== undefined ? last.at : undefined;
       // The entry may still be on its way from another speaker.
       const { lastSeen = 0 } = speakers.all().find(({ node }) => node === to) ?? {};
       if (lastSeen <= (lostAt ?? last.differsSince) + togetherMs) continue;
@@ -73,18 +79,26 @@ export class AnnouncementRecorder {
   }
 
   #recordArrival(same: readonly Arrival[]): void {
-    const { at, from, to, lostAt } = same[0] as Arrival;
+    const first = same[0] as Arrival;
+    const { at, from, to } = first;
     const addresses = same.map(({ address }) => address);
-    const isFromDead = from !== undefined && !clusterOf(this.state).living.has(from);
-    const moveWhy = isFromDead ? reason("move.node-lost", { from }) : reason("move.preferred", { to });
     const entry: HistoryEntry = {
       ...{ id: 0, protocol: "layer2", at, startedAt: at, from, to, addresses, count: addresses.length },
-      ...(lostAt === undefined
-        ? { kind: "moved", why: moveWhy }
-        : { kind: "returned", why: reason("move.back", { to }), tookMs: Math.round(at - lostAt) }),
+      ...this.#causeOf(first),
     };
     this.add(this.#announcement(`${at} ${entry.kind} ${from} ${to}`, to, entry));
     for (const address of addresses) this.#told.set(address, { at, from, to });
+  }
+
+  #causeOf({ at, from, to, lostAt }: Arrival): Pick<HistoryEntry, "kind" | "why" | "tookMs"> {
+    if (from === undefined) return { kind: "started", why: reason("move.first") };
+    if (lostAt !== undefined)
+      return { kind: "returned", why: reason("move.back", { to }), tookMs: Math.round(at - lostAt) };
+    const isAlive = clusterOf(this.state).living.has(from);
+    return {
+      kind: "moved",
+      why: isAlive ? reason("move.preferred", { to }) : reason("move.node-lost", { from }),
+    };
   }
 
   /** Takes the addresses that are new in the entry. `isComplete` is false if the report had no room for all of them. */

@@ -58,6 +58,7 @@ export class HistoryRecorder {
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
   readonly edits: EditRecorder;
+  readonly #announcements: AnnouncementRecorder;
   readonly #collecting: Deadline;
   readonly #sharing: HistorySharing | undefined;
   /** The record whose outages the store has. */
@@ -87,9 +88,9 @@ export class HistoryRecorder {
     const sharing = shared && new HistorySharing(shared, (change) => this.#write(change));
     this.#sharing = sharing;
     store.sharedKeys = () => sharing?.keys() ?? [];
-    const announcements = new AnnouncementRecorder(loop.state, incidents, store, (entry) => this.#add(entry));
+    this.#announcements = new AnnouncementRecorder(loop.state, incidents, store, (entry) => this.#add(entry));
     this.#collecting = new Deadline(clock, signal, () => {
-      announcements.compare(clock.now());
+      this.#announcements.compare(clock.now());
       this.#compareSessions();
       if (incidents.seesCluster) this.#compareSilent();
     });
@@ -166,8 +167,9 @@ export class HistoryRecorder {
     if (before === undefined && allocations.view(service)?.ingress.join(", ") === after) return;
     const at = this.context.clock.now();
     if (before) this.#addAllocation({ kind: "released", at, service, addresses: before, pool, why: pending });
-    if (after !== "")
-      this.#addAllocation({ kind: "allocated", at, service, addresses: after, pool, why: undefined });
+    if (after === "") return;
+    this.#addAllocation({ kind: "allocated", at, service, addresses: after, pool, why: undefined });
+    this.#announcements.allocated(addresses, at);
   }
 
   #addAllocation(change: AllocationChange): void {

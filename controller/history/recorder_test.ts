@@ -96,6 +96,15 @@ describe("HistoryRecorder", () => {
     expect(rows()).toMatchObject([{ kind: "moved", from: "node1", to: ["node2"] }, { to: ["node1"] }]);
   });
 
+  test("a first announcement that no speaker reports is recorded once", async () => {
+    decide("shop/web", ["192.0.2.1"]);
+    for (let count = 0; count < 4; count++) {
+      await report([speakerState({ node: "node1", announcements: [announcement("192.0.2.1")] })]);
+      await clock.advance(4_000);
+    }
+    expect(rows()).toMatchObject([{ kind: "started", to: ["node1"] }, { kind: "allocated" }]);
+  });
+
   test("what a cut-off node took and gave back is not recorded; the failover of its own address is", async () => {
     const lost = (...nodes: string[]) =>
       nodes.map((node) => ({

@@ -142,7 +142,7 @@ export const en = {
   "network.service.partial": "Lacks a path",
   "network.service.losing": "Loses requests",
   "network.movedFrom": "moved from {node}",
-  "network.by.layer2": "On {nodes}",
+  "network.by.layer2": "Via {nodes}",
   "network.by.bgp": "BGP from {nodes}",
   "network.line.layer2": "Layer 2",
   "network.line.bgp": "BGP",
