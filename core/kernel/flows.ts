@@ -11,25 +11,26 @@ export interface FlowSelection {
   readonly replySource?: string;
   /** After SNAT. */
   readonly replyDestination?: string;
-  /** Selects the flows that leave the cluster without this source address. Conntrack has no filter for that. */
-  readonly lackingSource?: {
-    readonly address: string;
-    readonly inside: readonly AddressRange[];
-    /** The destinations to select, or undefined for all. */
-    readonly destinations: readonly AddressRange[] | undefined;
-  };
+  /** Selects the flows that must restart to get this rule's source address. Conntrack has no filter for that. */
+  readonly lackingSource?: SourceRule;
 }
 
-export function lacksSource(
-  { protocol, original, reply, isAnswered }: Flow,
-  { address, inside, destinations }: NonNullable<FlowSelection["lackingSource"]>,
-): boolean {
+/** An egress rule: a Pod's flows to `destinations` (all if undefined) get the source `address`, unless they stay `inside`. */
+interface SourceRule {
+  readonly address: string;
+  readonly inside: readonly AddressRange[];
+  readonly destinations: readonly AddressRange[] | undefined;
+}
+
+/** Whether a Pod's flow must be deleted, so that it begins again with the source address of the rule. */
+export function mustRestart({ protocol, original, reply, isAnswered }: Flow, rule: SourceRule): boolean {
   const destination = addressOfText(original.destination);
-  const isIn = (ranges: readonly AddressRange[]): boolean =>
-    ranges.some((range) => rangeContains(range, destination));
+  const goesTo = (range: AddressRange): boolean => rangeContains(range, destination);
   const isToService = reply.source !== original.destination;
-  if (reply.destination === address || isToService || isIn(inside) || (destinations && !isIn(destinations)))
-    return false;
+  const staysInCluster = isToService || rule.inside.some(goesTo);
+  const isSelected = rule.destinations?.some(goesTo) ?? true;
+  const hasOtherSource = reply.destination !== rule.address;
   // An open connection that is not masqueraded may go to a Pod whose range we do not know.
-  return reply.destination !== original.source || protocol === "udp" || !isAnswered;
+  const mayGoToPod = protocol === "tcp" && isAnswered && reply.destination === original.source;
+  return isSelected && hasOtherSource && !staysInCluster && !mayGoToPod;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { parseFlow } from "#core/kernel/mod.ts";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import { lacksSource } from "./flows.ts";
+import { mustRestart } from "./flows.ts";
 
 const [pod, address, node, server] = ["10.244.1.5", "192.0.2.1", "10.0.0.1", "198.51.100.1"];
 const ranges = (text: string) => [prefixToRange(parsePrefix(text))];
@@ -27,5 +27,5 @@ test.each([
     false,
   ],
 ])("whether %s must begin again", (_, change, found, expected) => {
-  expect(lacksSource(found, { address, ...change })).toBe(expected);
+  expect(mustRestart(found, { address, ...change })).toBe(expected);
 });

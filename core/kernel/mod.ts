@@ -8,7 +8,7 @@
  */
 export { difference, ruleMark, type Transaction } from "./difference.ts";
 export * from "./elements.ts";
-export { type FlowSelection, lacksSource } from "./flows.ts";
+export { type FlowSelection, mustRestart } from "./flows.ts";
 export * from "./lease.ts";
 export * from "./parse.ts";
 export * from "./render.ts";

@@ -13,8 +13,8 @@ import {
   type FoundRoutes,
   flowLine,
   ipScript,
-  lacksSource,
   listedSet,
+  mustRestart,
   type NextHop,
   type NftElement,
   type NftSet,
@@ -334,7 +334,7 @@ async function flowsLackingSource(selections: readonly FlowSelection[]): Promise
   await eachFlowLine(pods, filterIfOne("--orig-src", pods), (line) => {
     const wanted = byPod.get(flowLine.source(line));
     const flow = wanted && parseFlow(line);
-    if (flow && lacksSource(flow, wanted)) flows.push(flow);
+    if (flow && mustRestart(flow, wanted)) flows.push(flow);
   });
   return flows;
 }
