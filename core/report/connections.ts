@@ -1,4 +1,7 @@
-/** What happens to open connections when an address moves (docs/connections.md). */
+/*
+ * What happens to open connections when an address moves (docs/connections.md). They survive if the node that now gets
+ * their packets, the sender, can forward these to the node that serves them, the receiver.
+ */
 import { type ClusterState, computedFor, type NodeFacts, type SpeakerState } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { gatewayTo, isBlocked, pathTo, returnsProbes } from "#core/traffic/mod.ts";
@@ -26,52 +29,64 @@ export function blockedPaths(nodes: readonly NodeFacts[]): { from: string; to: s
   );
 }
 
-/** Undefined if probes have shown that the node can pass the address's packets to the others on its links, and back. */
-function whyUnproved(own: NodeFacts, others: readonly NodeFacts[], address: string): Reason | undefined {
-  for (const other of others.filter((each) => pathTo(each, own, address))) {
-    const pair = [own, other];
-    const [blocked] = gatewayTo(other, own, address) ? [] : blockedPaths(pair);
-    if (blocked) return reason("connections.path-blocked", { ...blocked, count: 1 });
-    if (!pair.every((node) => returnsProbes(node) && node.facts?.passesOn))
-      return reason("connections.unproved", { from: other.name, to: own.name });
-  }
-  return undefined;
+/** Forwarding needs a direct link, because a router would send the packets back to the announcing node. */
+function hasLink(sender: NodeFacts, receiver: NodeFacts, address: string): boolean {
+  return pathTo(receiver, sender, address) !== undefined;
 }
 
-/** What happens to an address's connections under `metallb.io/serve-from` when the nodes that serve or announce it change. */
+/** Why the link between two nodes may lose the address's packets; undefined if path probes have shown that it works. */
+function whyUnproved(sender: NodeFacts, receiver: NodeFacts, address: string): Reason | undefined {
+  const areProbesLost = gatewayTo(receiver, sender, address) === undefined;
+  const [blocked] = areProbesLost ? blockedPaths([sender, receiver]) : [];
+  if (blocked) return reason("connections.path-blocked", { ...blocked, count: 1 });
+  const hasForwardingRules = (node: NodeFacts): boolean => node.facts?.passesOn === true;
+  if ([sender, receiver].every((node) => returnsProbes(node) && hasForwardingRules(node))) return undefined;
+  // The texts name the nodes by the move of the address, which goes against the direction of forwarding.
+  return reason("connections.unproved", { from: receiver.name, to: sender.name });
+}
+
+/**
+ * What happens to an address's connections under `metallb.io/serve-from`, where each node may forward to each other one.
+ * All addresses of a link have the same paths, so the answer is cached for the link (`linkIn`).
+ */
 export const connectionsAmong: (state: ClusterState, address: string) => ConnectionEffect = computedFor(
   linkIn,
   (state, address) => {
     const living = clusterOf(state).nodes.filter(({ hasSpeaker }) => hasSpeaker);
-    const why = living
-      .values()
-      .map((own) => whyUnproved(own, living, address))
-      .find(Boolean);
-    return { areKept: !why, why: why ?? reason("connections.all-nodes") };
+    for (const sender of living)
+      for (const receiver of living) {
+        const doubt = hasLink(sender, receiver, address) && whyUnproved(sender, receiver, address);
+        if (doubt) return broken(doubt);
+      }
+    return { areKept: true, why: reason("connections.all-nodes") };
   },
 );
 
-export const cutInSafeMode: ConnectionEffect = { areKept: false, why: reason("connections.safe-mode") };
+export const cutInSafeMode: ConnectionEffect = broken(reason("connections.safe-mode"));
 
-/** What happens to an address's connections in a planned move at layer 2. */
+/** What happens to an address's connections in a planned move at layer 2. The new node forwards them to the old one. */
 export function connectionsAfterMove(
   state: ClusterState,
   address: string,
   { from, to }: { readonly from: string; readonly to: string },
 ): ConnectionEffect {
-  const cut = (why: Reason): ConnectionEffect => ({ areKept: false, why });
   const report = state.speakers.announcers.stateOf(to);
   const keptMs = report?.netAdmin?.keepConnectionsMs;
-  if (!report || keptMs === undefined) return cut(reason("connections.no-right", { to }));
-  if (keptMs === 0) return cut(reason("connections.off", { to }));
+  if (!report || keptMs === undefined) return broken(reason("connections.no-right", { to }));
+  if (keptMs === 0) return broken(reason("connections.off", { to }));
   const failure = whyRulesFail(report);
-  if (failure) return cut(failure);
-  const [earlier, next] = [from, to].map((node) => clusterOf(state).electorate.node(node));
-  if (!earlier?.facts || !next || !pathTo(earlier, next, address))
-    return cut(reason("connections.no-path", { from, to }));
-  const doubt = whyUnproved(next, [earlier], address);
-  if (doubt) return cut(doubt);
+  if (failure) return broken(failure);
+  const sender = clusterOf(state).electorate.node(to);
+  const receiver = clusterOf(state).electorate.node(from);
+  if (!sender || !receiver?.facts || !hasLink(sender, receiver, address))
+    return broken(reason("connections.no-path", { from, to }));
+  const doubt = whyUnproved(sender, receiver, address);
+  if (doubt) return broken(doubt);
   return { areKept: true, why: reason("connections.kept", { from, to, duration: shortDuration(keptMs) }) };
+}
+
+function broken(why: Reason): ConnectionEffect {
+  return { areKept: false, why };
 }
 
 function shortDuration(ms: number): string {
