@@ -1,206 +1,61 @@
-import {
-  type AddressRange,
-  formatAddress,
-  formatPrefix,
-  formatRange,
-  rangeToPrefixes,
-} from "#core/net/mod.ts";
+/*
+ * The rules that objects can break only together. The object that comes last is rejected, and it can be of any kind that
+ * the rule involves. A rule therefore has a method for each such kind, which words the conflict for that object.
+ *
+ *   disjointRanges         No address is in two pools.
+ *   aggregatesWithinPools  An aggregate covers no address outside its pool.
+ *   sameRouteSettings      Advertisements that send one prefix from one node to one peer agree on its attributes.
+ *   noEchoForIpv6          No IPv6 pool is announced to a peer whose BFD profile uses echo packets, as in MetalLB.
+ *   oneSessionPerTarget    A node has one session to an address and port. Two would collide (RFC 4271 §6.8).
+ */
+import { formatPrefix, formatRange, rangeToPrefixes } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { Report } from "./field_reader.ts";
-import { reject } from "./field_reader.ts";
+import { type Report, reject } from "./field_reader.ts";
+import { isIpv6, type ObjectsInForce, targetOf } from "./objects_in_force.ts";
 import { selectsPool } from "./parse_advertisement.ts";
-import { rangeInPrefix } from "./pool_prefix.ts";
-import { RangeClaims } from "./range_claims.ts";
 import { isSentTo } from "./return_peers.ts";
 import { type Disagreement, disagreement } from "./route_settings.ts";
-import { matchesAnySelector } from "./selector.ts";
-import type { BgpAdvertisement, BgpPeer, LabelSelector, NodeLabels, Pool } from "./types.ts";
+import type { BgpAdvertisement, BgpPeer, Pool } from "./types.ts";
 
-/**
- * The objects accepted so far; checks whether another one conflicts with them. Each check names the accepted object.
- * Its cost depends on the number of objects that share a pool, a peer or an address with the new one.
- */
-export class ObjectsInForce {
-  readonly #nodes: readonly NodeLabels[] | undefined;
-  readonly #claims = new RangeClaims();
-  /** By the interface that pools take their prefix from: their host parts end up in the same prefix. */
-  readonly #hostParts = new Map<string, RangeClaims>();
-  readonly #pools = new Map<string, Pool>();
-  /** BGPAdvertisements by the pools that they name. */
-  readonly #adsByPoolName = new Map<string, BgpAdvertisement[]>();
-  /** Advertisements that select pools by labels, or all pools. */
-  readonly #selectingAds: BgpAdvertisement[] = [];
-  readonly #peersByTarget = new Map<string, BgpPeer[]>();
-  /** Peers whose BFDProfile has echoMode. */
-  readonly #echoPeers: BgpPeer[] = [];
+export function checkPool(inForce: ObjectsInForce, pool: Pool, report: Report): void {
+  for (const rule of [disjointRanges, aggregatesWithinPools, noEchoForIpv6, sameRouteSettings])
+    rule.pool(inForce, pool, report);
+}
 
-  /** `nodes` as in ConfigResources. */
-  constructor(nodes: readonly NodeLabels[] | undefined) {
-    this.#nodes = nodes;
-  }
+export function checkAdvertisement(inForce: ObjectsInForce, ad: BgpAdvertisement, report: Report): void {
+  const pools = inForce.poolsOf(ad);
+  for (const rule of [aggregatesWithinPools, sameRouteSettings, noEchoForIpv6])
+    rule.advertisement(inForce, ad, pools, report);
+}
 
-  addPool(pool: Pool): void {
-    this.#pools.set(pool.name, pool);
-    this.#claims.add(pool);
-    if (!pool.prefix) return;
-    const hostPart = (range: AddressRange) => (isIpv6(range) ? rangeInPrefix(range, undefined) : undefined);
-    this.#hostParts.getOrInsert(pool.prefix.interface, new RangeClaims(hostPart)).add(pool);
-  }
+export function checkPeer(inForce: ObjectsInForce, peer: BgpPeer, hasEcho: boolean, report: Report): void {
+  oneSessionPerTarget.peer(inForce, peer, report);
+  if (hasEcho) noEchoForIpv6.peer(inForce, peer, "spec.bfdProfile", report);
+}
 
-  checkPool(pool: Pool, report: Report): void {
-    this.#claims.check(pool, report);
-    if (pool.prefix) this.#hostParts.get(pool.prefix.interface)?.checkAgainstOthers(pool, report);
-    const ads = this.#adsOf(pool);
-    for (const ad of ads) {
+const disjointRanges = {
+  pool(inForce: ObjectsInForce, pool: Pool, report: Report): void {
+    inForce.claims.check(pool, report);
+    if (pool.prefix) inForce.hostParts.get(pool.prefix.interface)?.checkAgainstOthers(pool, report);
+  },
+};
+
+const aggregatesWithinPools = {
+  pool(inForce: ObjectsInForce, pool: Pool, report: Report): void {
+    for (const ad of inForce.adsOf(pool))
       for (const { index, field, length, prefix } of tooShort(ad, pool)) {
         const params = { ad: ad.name, field, length, prefix, pool: pool.name };
         reject(report, `spec.addresses[${index}]`, "rule.pool-aggregate-too-wide", params);
       }
-    }
-    this.#checkPoolEcho(pool, ads, report);
-    const areEqual = ads.every((ad) => !disagreement(ad, ads[0] ?? ad));
-    const clash = !areEqual && firstClash(ads, (a, b) => this.#disagree(a, b) && !lengthsDiffer(a, b, pool));
-    if (!clash) return;
-    const [a, b] = clash;
-    const { setting, ours, theirs } = disagreement(a, b) as Disagreement;
-    if (setting !== "localPref") {
-      const params = { first: a.name, second: b.name, pool: pool.name, setting, ours, theirs };
-      report("metadata", "pool.steering-conflict", reason("rule.advertisement-steering-conflict", params));
-      return;
-    }
-    reject(report, "metadata", "rule.pool-local-pref-conflict", {
-      first: a.name,
-      second: b.name,
-      firstLocalPref: ours,
-      secondLocalPref: theirs,
-    });
-  }
-
-  #checkPoolEcho(pool: Pool, ads: readonly BgpAdvertisement[], report: Report): void {
-    const index = pool.ranges.findIndex(isIpv6);
-    if (index < 0) return;
-    for (const ad of ads) {
-      const peer = this.#echoPeers.find((each) => isSentTo([ad], each.name));
-      if (!peer) continue;
-      const why = reason("rule.pool-echo", { ad: ad.name, ...echoOf(peer) });
-      report(`spec.addresses[${index}]`, "pool.echo-ipv6", why);
-      return;
-    }
-  }
-
-  addAdvertisement(ad: BgpAdvertisement): void {
-    for (const name of ad.ipAddressPools ?? []) this.#adsByPoolName.getOrInsert(name, []).push(ad);
-    if (ad.ipAddressPoolSelectors || !ad.ipAddressPools) this.#selectingAds.push(ad);
-  }
-
-  checkAdvertisement(ad: BgpAdvertisement, report: Report): void {
-    const pools = this.#poolsOf(ad);
-    for (const pool of pools) {
+  },
+  advertisement(_: ObjectsInForce, ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
+    for (const pool of pools)
       for (const { field, length, prefix, shortest, longest } of tooShort(ad, pool)) {
         const params = { length, prefix, pool: pool.name, shortest, longest };
         reject(report, `spec.${field}`, "rule.advertisement-aggregation-too-short", params);
       }
-    }
-    this.#checkRouteSettings(ad, pools, report);
-    const pool = this.#echoPeers.length > 0 ? pools.find(({ ranges }) => ranges.some(isIpv6)) : undefined;
-    const peer = pool && this.#echoPeers.find((each) => isSentTo([ad], each.name));
-    if (!pool || !peer) return;
-    const why = reason("rule.advertisement-echo", { pool: pool.name, ...echoOf(peer) });
-    report("spec.peers", "advertisement.echo-ipv6", why);
-  }
-
-  /** Two advertisements that would send one prefix to one peer from one node must agree on its attributes. */
-  #checkRouteSettings(ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
-    // With serviceSelectors the Service decides whether both apply; that is checked when routes are made.
-    if (ad.serviceSelectors.length > 0) return;
-    const naming = pools.flatMap(({ name }) => this.#adsByPoolName.get(name) ?? []);
-    for (const other of new Set(
-      [...this.#selectingAds, ...naming].filter((each) => this.#disagree(ad, each)),
-    )) {
-      const pool = pools.find((each) => selectsPool(other, each) && !lengthsDiffer(ad, other, each));
-      if (!pool) continue;
-      const { setting, path, ours, theirs } = disagreement(ad, other) as Disagreement;
-      if (setting !== "localPref") {
-        const params = { first: ad.name, second: other.name, pool: pool.name, setting, ours, theirs };
-        reject(report, path, "rule.advertisement-steering-conflict", params);
-        return;
-      }
-      reject(report, path, "rule.advertisement-local-pref-conflict", {
-        localPref: ours,
-        otherLocalPref: theirs,
-        otherAdvertisement: other.name,
-        pool: pool.name,
-      });
-      return;
-    }
-  }
-
-  #disagree(a: BgpAdvertisement, b: BgpAdvertisement): boolean {
-    return (
-      disagreement(a, b) !== undefined &&
-      a.serviceSelectors.length === 0 &&
-      b.serviceSelectors.length === 0 &&
-      (a.peers.length === 0 || b.peers.length === 0 || a.peers.some((peer) => b.peers.includes(peer))) &&
-      this.#shareNodes(a.nodeSelectors, b.nodeSelectors)
-    );
-  }
-
-  addPeer(peer: BgpPeer, hasEcho: boolean): void {
-    this.#peersByTarget.getOrInsert(targetOf(peer), []).push(peer);
-    if (hasEcho) this.#echoPeers.push(peer);
-  }
-
-  checkPeer(peer: BgpPeer, hasEcho: boolean, report: Report): void {
-    const target = targetOf(peer);
-    // Two sessions from one node to the same address and port collide (RFC 4271 §6.8), and the router keeps one of
-    // them.
-    const other = this.#peersByTarget
-      .get(target)
-      ?.find((each) => this.#shareNodes(peer.nodeSelectors, each.nodeSelectors));
-    if (other) {
-      const path = peer.peerAddress ? "spec.peerAddress" : "spec.interface";
-      reject(report, path, "rule.peer-same-target", { target, other: other.name });
-    }
-    if (hasEcho) this.checkEcho(peer, "spec.bfdProfile", report);
-  }
-
-  /** MetalLB's rule: no IPv6 pool is announced to a peer whose BFD profile uses echo packets. */
-  checkEcho(peer: BgpPeer, path: string, report: Report): void {
-    for (const pool of this.#pools.values()) {
-      if (!pool.ranges.some(isIpv6)) continue;
-      const ad = this.#adsOf(pool).find((each) => isSentTo([each], peer.name));
-      if (!ad) continue;
-      const why = reason("rule.peer-echo", { ad: ad.name, pool: pool.name, ...echoOf(peer) });
-      report(path, "peer.echo-ipv6", why);
-      return;
-    }
-  }
-
-  #adsOf(pool: Pool): BgpAdvertisement[] {
-    const ads = [...(this.#adsByPoolName.get(pool.name) ?? []), ...this.#selectingAds];
-    return ads.filter((ad) => selectsPool(ad, pool));
-  }
-
-  #poolsOf(ad: BgpAdvertisement): Pool[] {
-    if (ad.ipAddressPools && !ad.ipAddressPoolSelectors) {
-      return ad.ipAddressPools.flatMap((name) => this.#pools.get(name) ?? []);
-    }
-    return [...this.#pools.values()].filter((pool) => selectsPool(ad, pool));
-  }
-
-  /**
-   * If the nodes are not known, only selectors that certainly overlap count: an empty list, or a selector that both
-   * have.
-   */
-  #shareNodes(a: readonly LabelSelector[], b: readonly LabelSelector[]): boolean {
-    if (this.#nodes) {
-      return this.#nodes.some(({ labels }) => matchesAnySelector(a, labels) && matchesAnySelector(b, labels));
-    }
-    if (a.length === 0 || b.length === 0) return true;
-    const texts = new Set(a.map((selector) => JSON.stringify(selector)));
-    return b.some((selector) => texts.has(JSON.stringify(selector)));
-  }
-}
+  },
+};
 
 interface TooShort {
   readonly index: number;
@@ -233,6 +88,55 @@ function tooShort(ad: BgpAdvertisement, pool: Pool): TooShort[] {
   });
 }
 
+const sameRouteSettings = {
+  pool(inForce: ObjectsInForce, pool: Pool, report: Report): void {
+    const ads = inForce.adsOf(pool);
+    // Usually all agree, which saves the comparison of each pair.
+    if (ads.every((ad) => !disagreement(ad, ads[0] ?? ad))) return;
+    const clash = ads
+      .values()
+      .map((ad, at) => routeClash(ad, ads.slice(at + 1), [pool], inForce))
+      .find(Boolean);
+    if (!clash) return;
+    const { path: _, ...params } = clash;
+    const { first, second, ours: firstLocalPref, theirs: secondLocalPref } = clash;
+    const localPrefs = { first, second, firstLocalPref, secondLocalPref };
+    if (clash.setting === "localPref")
+      reject(report, "metadata", "rule.pool-local-pref-conflict", localPrefs);
+    else report("metadata", "pool.steering-conflict", reason("rule.advertisement-steering-conflict", params));
+  },
+  advertisement(inForce: ObjectsInForce, ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
+    const clash = routeClash(ad, inForce.adsNear(pools), pools, inForce);
+    if (!clash) return;
+    const { path, ...params } = clash;
+    const { ours: localPref, theirs: otherLocalPref, second: otherAdvertisement, pool } = clash;
+    const localPrefs = { localPref, otherLocalPref, otherAdvertisement, pool };
+    if (clash.setting === "localPref")
+      reject(report, path, "rule.advertisement-local-pref-conflict", localPrefs);
+    else reject(report, path, "rule.advertisement-steering-conflict", params);
+  },
+};
+
+/** Finds the first of `others` that would send a route of `ad`, from one of these pools, with another setting. */
+function routeClash(
+  ad: BgpAdvertisement,
+  others: Iterable<BgpAdvertisement>,
+  pools: readonly Pool[],
+  inForce: ObjectsInForce,
+): (Disagreement & Record<"first" | "second" | "pool", string>) | undefined {
+  for (const other of others) {
+    // With serviceSelectors the Service decides whether both apply; that is checked when routes are made.
+    if (ad.serviceSelectors.length > 0 || other.serviceSelectors.length > 0) continue;
+    const difference = disagreement(ad, other);
+    if (!difference) continue;
+    const sharePeers = ad.peers.length === 0 || ad.peers.some((peer) => isSentTo([other], peer));
+    if (!sharePeers || !inForce.shareNodes(ad.nodeSelectors, other.nodeSelectors)) continue;
+    const pool = pools.find((each) => selectsPool(other, each) && !lengthsDiffer(ad, other, each));
+    if (pool) return { first: ad.name, second: other.name, pool: pool.name, ...difference };
+  }
+  return undefined;
+}
+
 /** Prefixes of different lengths are different routes; in a dual-stack pool both lengths must differ. */
 function lengthsDiffer(a: BgpAdvertisement, b: BgpAdvertisement, { ranges, dhcp }: Pool): boolean {
   const differs4 = a.aggregationLength !== b.aggregationLength;
@@ -240,24 +144,47 @@ function lengthsDiffer(a: BgpAdvertisement, b: BgpAdvertisement, { ranges, dhcp 
   return (differs4 || (!dhcp && ranges.every(isIpv6))) && (differs6 || !ranges.some(isIpv6));
 }
 
-function firstClash<T>(all: readonly T[], clash: (a: T, b: T) => boolean): [T, T] | undefined {
-  for (const [at, a] of all.entries()) {
-    const b = all.find((other, next) => next > at && clash(a, other));
-    if (b) return [a, b];
-  }
+export const noEchoForIpv6 = {
+  pool(inForce: ObjectsInForce, pool: Pool, report: Report): void {
+    const found = echoClash([pool], () => inForce.adsOf(pool), inForce.echoPeers);
+    if (!found) return;
+    const { pool: _, ...params } = found;
+    const path = `spec.addresses[${pool.ranges.findIndex(isIpv6)}]`;
+    report(path, "pool.echo-ipv6", reason("rule.pool-echo", params));
+  },
+  advertisement(inForce: ObjectsInForce, ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
+    const found = echoClash(pools, () => [ad], inForce.echoPeers);
+    if (!found) return;
+    const { ad: _, ...params } = found;
+    report("spec.peers", "advertisement.echo-ipv6", reason("rule.advertisement-echo", params));
+  },
+  /** `path` is the field that turns the echo on, in the peer or in its profile. */
+  peer(inForce: ObjectsInForce, peer: BgpPeer, path: string, report: Report): void {
+    const found = echoClash(inForce.pools.values(), (pool) => inForce.adsOf(pool), [peer]);
+    if (found) report(path, "peer.echo-ipv6", reason("rule.peer-echo", found));
+  },
+};
+
+/** Finds the first IPv6 pool that one of its advertisements sends to one of these peers. */
+function echoClash(
+  pools: Iterable<Pool>,
+  adsOf: (pool: Pool) => readonly BgpAdvertisement[],
+  echoPeers: readonly BgpPeer[],
+): Record<"ad" | "pool" | "peer" | "profile", string> | undefined {
+  for (const pool of pools)
+    for (const ad of pool.ranges.some(isIpv6) ? adsOf(pool) : []) {
+      const peer = echoPeers.find(({ name }) => isSentTo([ad], name));
+      if (peer) return { ad: ad.name, pool: pool.name, peer: peer.name, profile: peer.bfdProfile ?? "" };
+    }
   return undefined;
 }
 
-function isIpv6({ first }: AddressRange): boolean {
-  return first.family === "ipv6";
-}
-
-function targetOf(peer: BgpPeer): string {
-  const zone = peer.interface === undefined ? "" : `%${peer.interface}`;
-  const place = peer.peerAddress ? formatAddress(peer.peerAddress) + zone : `interface ${peer.interface}`;
-  return `${place} port ${peer.peerPort}${peer.vrf === undefined ? "" : ` in VRF ${peer.vrf}`}`;
-}
-
-function echoOf({ name, bfdProfile = "" }: BgpPeer): { peer: string; profile: string } {
-  return { peer: name, profile: bfdProfile };
-}
+const oneSessionPerTarget = {
+  peer(inForce: ObjectsInForce, peer: BgpPeer, report: Report): void {
+    const target = targetOf(peer);
+    const others = inForce.peersByTarget.get(target) ?? [];
+    const other = others.find((each) => inForce.shareNodes(peer.nodeSelectors, each.nodeSelectors));
+    const path = peer.peerAddress ? "spec.peerAddress" : "spec.interface";
+    if (other) reject(report, path, "rule.peer-same-target", { target, other: other.name });
+  },
+};

@@ -1,9 +1,10 @@
 import { type Parse, type ParsedObject, readEach } from "./accept.ts";
 import { type Alias, parseAliases } from "./community.ts";
-import { ObjectsInForce } from "./conflicts.ts";
+import { checkAdvertisement, checkPeer, checkPool, noEchoForIpv6 } from "./conflicts.ts";
 import type { Report } from "./field_reader.ts";
 import { reject } from "./field_reader.ts";
 import { issuesOf, keyOf } from "./object_issues.ts";
+import { ObjectsInForce } from "./objects_in_force.ts";
 import { parseBgpAdvertisement, parseL2Advertisement, withPools } from "./parse_advertisement.ts";
 import { parseBfdProfile } from "./parse_bfd_profile.ts";
 import { parsePeer } from "./parse_peer.ts";
@@ -89,18 +90,18 @@ function acceptInOrder(
     parseBgpAdvertisement(spec, resource, aliases),
   );
 
-  const checkPeer = (peer: BgpPeer, report: Report): void => {
+  const checkPeerAndProfile = (peer: BgpPeer, report: Report): void => {
     const { bfdProfile } = peer;
     if (bfdProfile !== undefined && !profileOf.has(bfdProfile)) {
       const known = [...profileOf.keys()].join(", ") || "none";
       reject(report, "spec.bfdProfile", "rule.peer-bfd-profile-unknown", { bfdProfile, known });
     }
-    inForce.checkPeer(peer, hasEcho(peer), report);
+    checkPeer(inForce, peer, hasEcho(peer), report);
   };
   const steps = [
-    ...stepsOf(pools, inForce.checkPool.bind(inForce), (pool) => inForce.addPool(pool)),
-    ...stepsOf(peers, checkPeer, (peer) => inForce.addPeer(peer, hasEcho(peer))),
-    ...stepsOf(bgpAdvertisements, inForce.checkAdvertisement.bind(inForce), (ad) =>
+    ...stepsOf(pools, checkPool.bind(undefined, inForce), (pool) => inForce.addPool(pool)),
+    ...stepsOf(peers, checkPeerAndProfile, (peer) => inForce.addPeer(peer, hasEcho(peer))),
+    ...stepsOf(bgpAdvertisements, checkAdvertisement.bind(undefined, inForce), (ad) =>
       inForce.addAdvertisement(ad),
     ),
     ...stepsOf<object>([...l2Advertisements, ...profiles]),
@@ -122,7 +123,8 @@ function acceptInOrder(
     if (!profile.value.echoMode || profile.earlier?.echoMode !== false) continue;
     const against = issuesOf(profile.resource);
     for (const { value } of peers.filter((peer) => accepted.has(peer))) {
-      if (value.bfdProfile === profile.value.name) inForce.checkEcho(value, "spec.echoMode", against.report);
+      if (value.bfdProfile === profile.value.name)
+        noEchoForIpv6.peer(inForce, value, "spec.echoMode", against.report);
     }
     if (against.issues.length > 0) conflicts.set(keyOf(profile.resource), against.issues);
   }
