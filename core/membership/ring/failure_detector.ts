@@ -4,16 +4,16 @@
  * Heartbeats from every node to every other would cost n² datagrams in each interval. And a timeout on one node cannot tell
  * whether the sender has failed, the path between the two is lossy, or the receiver itself is isolated or short of CPU. A
  * wrong guess makes two nodes answer for one address. The speakers are therefore ordered in a ring by the hashes of their
- * names, and each sends heartbeats to only five successors, its monitoring nodes. A timeout is only a suspicion, which must
- * pass three tests:
+ * names, and each sends heartbeats to only five successors, its monitoring nodes (monitoring.ts). A timeout is only a
+ * suspicion, which must pass three tests:
  *
  * - A second monitoring node must report the same failure. One that still receives heartbeats vetoes the report.
  * - A node that gets no second report, or that has lost most of the nodes that it monitors, must show that its own link
  *   works. Its default gateway must answer. The gateway may have failed too, so memberlist's report of the same failure also
- *   counts.
+ *   counts (own_link.ts).
  * - A last set of probes, direct and through other members, must go unanswered.
  *
- * A member that has lately lost most of its datagrams gets more time (loss.ts).
+ * A member that has lately lost most of its datagrams gets more time (loss.ts). All get more if this node is late (awareness.ts).
  *
  * For example, with heartbeats every 150 ms, node3 loses power just after its heartbeat at time 0:
  *
@@ -30,156 +30,14 @@
  * core/cluster/node_verdicts.ts explains how the cluster decides that a node is dead.
  */
 import { assert } from "#core/bytes/mod.ts";
-import { heavyLossDelayMs, memberlistVerdictMs, reconnectMs, type SteadyMs } from "#core/time/mod.ts";
+import { heavyLossDelayMs, type SteadyMs } from "#core/time/mod.ts";
+import type { Awareness } from "./awareness.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
-import { monitorsPerNode, type Timing } from "./timing.ts";
+import { monitoredNodesOf, monitoringNodesOf } from "./monitoring.ts";
+import type { OwnLink } from "./own_link.ts";
+import type { Timing } from "./timing.ts";
 import type { MessageOf, Outbox } from "./wire.ts";
-
-/** How many successors are considered, in order to find other zones. It also limits how many members one node monitors. */
-const reach = 3 * monitorsPerNode;
-
-/** A position in the ring: a member, or undefined for this node itself. */
-type Position = Member | undefined;
-
-/**
- * Returns the monitoring nodes of a member, or of this node if `position` is undefined. They are five of the next fifteen
- * members in the ring, spread over as many zones as possible, or all others in a ring of up to six. In the result, undefined
- * stands for this node. `isIn` decides who counts as alive.
- */
-export function monitoringNodesOf(
-  roster: Roster,
-  position: Position,
-  ownZone: string | undefined,
-  isIn: (member: Member) => boolean = (member) => roster.isInRing(member),
-): Position[] {
-  const next: Position[] = [];
-  for (const each of roster.walk("after", position?.id ?? roster.ownId)) {
-    if (each && !isIn(each)) continue;
-    next.push(each);
-    if (next.length === reach) break;
-  }
-  if (next.length <= monitorsPerNode) return next;
-  const zoneOf = (each: Position): string | undefined => (each ? each.zone : ownZone);
-  const isOneZone = next.every((each) => zoneOf(each) === ownZone);
-  const monitors = isOneZone ? next.slice(0, monitorsPerNode) : spread(next, zoneOf);
-  assert(monitors.length === monitorsPerNode && !monitors.includes(position), "five others watch a member");
-  return monitors;
-}
-
-/** Returns the members that this node monitors. */
-export function monitoredNodesOf(
-  roster: Roster,
-  ownZone: string | undefined,
-  isIn: (member: Member) => boolean = (member) => roster.isInRing(member),
-): Member[] {
-  const monitored: Member[] = [];
-  let passed = 0;
-  for (const each of roster.walk("before", roster.ownId)) {
-    if (!each || !isIn(each)) continue;
-    if (monitoringNodesOf(roster, each, ownZone, isIn).includes(undefined)) monitored.push(each);
-    if (++passed === reach) break;
-  }
-  return monitored;
-}
-
-/** Picks the nearest position in the least used zone, again and again. */
-function spread(
-  positions: readonly Position[],
-  zoneOf: (position: Position) => string | undefined,
-): Position[] {
-  const taken = new Map<string | undefined, number>();
-  const left = [...positions];
-  return Array.from({ length: monitorsPerNode }, () => {
-    let best = 0;
-    const uses = (index: number) => taken.get(zoneOf(left[index])) ?? 0;
-    for (let index = 1; index < left.length; index++) if (uses(index) < uses(best)) best = index;
-    const [chosen] = left.splice(best, 1);
-    taken.set(zoneOf(chosen), (taken.get(zoneOf(chosen)) ?? 0) + 1);
-    return chosen;
-  });
-}
-
-/**
- * This node's local health, as in memberlist's Lifeguard extension, where 0 is healthy. The level rises when the node's
- * timers run late, and when a veto shows that it has missed heartbeats for more than two intervals. It falls by one for each
- * second without either. The higher the level, the longer this node waits before it suspects others.
- */
-export class Awareness {
-  #level = 0;
-  #betterAt: SteadyMs = Infinity;
-
-  get level(): number {
-    return this.#level;
-  }
-
-  worse(now: SteadyMs): void {
-    this.#level = Math.min(this.#level + 1, levelMax);
-    this.#betterAt = now + recoveryMs;
-  }
-
-  tick(now: SteadyMs): void {
-    if (now < this.#betterAt) return;
-    assert(this.#level > 0, "only a node that is unhealthy gets better");
-    this.#level--;
-    this.#betterAt = this.#level > 0 ? now + recoveryMs : Infinity;
-  }
-
-  /** Returns the extra time before a member is suspected, which is two intervals at most. */
-  extraTimeoutMs(intervalMs: number): number {
-    return (this.#level * intervalMs) / 4;
-  }
-}
-
-/** The limit of the awareness level, which equals memberlist's AwarenessMaxMultiplier. */
-const levelMax = 8;
-const recoveryMs = 1_000;
-
-/**
- * The result of asking the default gateway, which tests this node's own link: the gateway "confirms" it, stays "silent", or
- * is "absent" because the node has none. Without a gateway, only the link's carrier counts.
- */
-export type GatewayAnswer = "confirms" | "silent" | "absent";
-
-/** Caches the gateway's last answer, and asks again when it is too old. */
-export class GatewayStatus {
-  #answer: GatewayAnswer | undefined;
-  #answeredAt: SteadyMs = -Infinity;
-  #askedAt: SteadyMs = -Infinity;
-
-  constructor(
-    private readonly outbox: Outbox,
-    private readonly timing: Timing,
-  ) {}
-
-  /** The last answer, while it is fresh. */
-  answer(now: SteadyMs): GatewayAnswer | undefined {
-    return now - this.#answeredAt < this.timing.gatewayValidMs ? this.#answer : undefined;
-  }
-
-  confirms(now: SteadyMs): boolean {
-    const answer = this.answer(now);
-    return answer === "confirms" || answer === "absent";
-  }
-
-  ask(now: SteadyMs, pauseMs: number = 2 * this.timing.intervalMs): void {
-    const isFresh = this.confirms(now) && now - this.#answeredAt < this.timing.gatewayValidMs / 2;
-    if (isFresh || now - this.#askedAt < pauseMs) return;
-    this.#askedAt = now;
-    this.outbox.put({ type: "ask-gateway" });
-  }
-
-  answered(answer: GatewayAnswer, now: SteadyMs): void {
-    this.#answer = answer;
-    this.#answeredAt = now;
-  }
-}
-
-/** How often a node asks its gateway while its isolation lasts. */
-const isolatedAskEveryMs = 2_000;
-
-/** A shorter isolation may be a lost answer of the gateway, and must not delay a failover. */
-const longIsolationMs = 2_000;
 
 /** The number of members that relay the last probes. More are used if no other monitoring node agrees. */
 const helpersOfMany = 2;
@@ -203,25 +61,17 @@ export interface DetectedFailure {
  *     └────── heartbeat, ack, veto ──────┴─────────── ack, direct or through another ─────────┘    50 ms, dead
  */
 export class FailureDetector {
-  /** Whether the network check finds packet loss on the card that carries the heartbeats. */
-  isOwnLinkLossy = false;
   #monitored: Member[] = [];
   /** The roster's version for which the monitored nodes were computed. -1 forces a new computation. */
   #rosterVersion = -1;
   #nextAt: SteadyMs = -Infinity;
-  /** False while this node's own link is down. Missing heartbeats are then not the others' fault. */
-  hasCarrier = true;
-  /** Neither a monitored node nor the gateway answers. This lasts until one of them does, even if no monitored node is left. */
-  isIsolated = false;
-  #isolatedAt: SteadyMs = -Infinity;
-  #reconnectedAt: SteadyMs = -Infinity;
 
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
     private readonly outbox: Outbox,
     private readonly probes: Probes,
-    private readonly gateway: GatewayStatus,
+    private readonly ownLink: OwnLink,
     private readonly awareness: Awareness,
     private readonly timing: Timing,
   ) {}
@@ -232,7 +82,7 @@ export class FailureDetector {
 
   /** Returns the monitored nodes that have missed more than two heartbeats. */
   overdueNodes(now: SteadyMs): Member[] {
-    return this.#monitored.filter((member) => now - this.#silenceBegan(member) >= this.timing.doubtMs);
+    return this.#monitored.filter((member) => now - member.silentSince >= this.timing.doubtMs);
   }
 
   nextDeadline(): SteadyMs {
@@ -242,12 +92,6 @@ export class FailureDetector {
   /** Makes the next tick look for failures. Call it after any message that may change a decision. */
   reconsider(): void {
     this.#nextAt = -Infinity;
-  }
-
-  setCarrier(hasCarrier: boolean, now: SteadyMs): void {
-    if (hasCarrier && !this.hasCarrier) this.#reconnectedAt = now;
-    this.hasCarrier = hasCarrier;
-    this.reconsider();
   }
 
   /** Discounts time in which this node was not listening, because the others were not silent then. */
@@ -316,35 +160,23 @@ export class FailureDetector {
 
   /** Suspects and probes the nodes that have timed out, and returns those that are now dead. The caller publishes them. */
   findFailures(now: SteadyMs): DetectedFailure[] {
+    const { ownLink } = this;
     this.#adopt(now);
     // If most monitored nodes are missing, it is more likely that this node is on the isolated side.
     const isInDoubt = this.overdueNodes(now).length * 2 > this.#monitored.length;
-    const isLongIsolated = this.isIsolated && now - this.#isolatedAt >= longIsolationMs;
-    if (isInDoubt && !isLongIsolated) this.gateway.ask(now);
-    else if (this.isIsolated) this.gateway.ask(now, isolatedAskEveryMs);
-    if (this.#monitored.length > 0 || this.isIsolated) this.#judgeIsolation(now);
+    ownLink.judgeIsolation(this.#monitored, isInDoubt, now);
     const found: DetectedFailure[] = [];
     this.#nextAt = Infinity;
     for (const member of this.#monitored) {
       assert(member.isAlive && member.monitoring.isMonitored, "only living members are watched");
       if (now < this.#deadline(member)) this.#clear(member);
-      else if (!this.hasCarrier || (isInDoubt && !this.#isOwnLinkConfirmed(member, now))) {
+      else if (!ownLink.hasCarrier || (isInDoubt && !ownLink.isConfirmed(member, this.#monitored, now))) {
         this.#clear(member);
         continue;
       } else if (this.#escalate(member, now)) found.push(this.#failureOf(member, isInDoubt, now));
       this.#nextAt = Math.min(this.#nextAt, this.#nextStep(member));
     }
     return found;
-  }
-
-  #judgeIsolation(now: SteadyMs): void {
-    const wasIsolated = this.isIsolated;
-    this.isIsolated =
-      this.#monitored.every(({ heardAt, loss }) => now - heardAt >= this.timing.silenceMs + loss.delayMs) &&
-      !(this.hasCarrier && this.gateway.confirms(now));
-    if (this.isIsolated && !wasIsolated) this.#isolatedAt = now;
-    if (wasIsolated && !this.isIsolated && now - this.#isolatedAt >= longIsolationMs)
-      this.#reconnectedAt = now;
   }
 
   /** Takes the next step for a member that has timed out. Returns true when the member is dead. */
@@ -361,36 +193,22 @@ export class FailureDetector {
     if (suspicion.nextReportAt <= now) {
       suspicion.nextReportAt = now + intervalMs;
       const { boot = 0 } = member.status ?? {};
-      const silentMs = now - this.#silenceBegan(member);
+      const silentMs = now - member.silentSince;
       for (const monitor of otherMonitors)
         this.outbox.send(monitor, { kind: "failure-report", target: member.id, boot, silentMs });
     }
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt <= now;
     const otherReports = this.#reportingNodes(member, now).length;
     // A flooded link passes datagrams in streaks, after which the loss of each member looks light.
-    if (this.isOwnLinkLossy && otherReports === 0 && now < suspicion.since + heavyLossDelayMs) return false;
+    if (this.ownLink.isLossy && otherReports === 0 && now < suspicion.since + heavyLossDelayMs) return false;
     const isQuorate = otherReports + 1 >= Math.min(2, otherMonitors.length + 1);
-    if (!isQuorate && now >= suspicion.since + intervalMs) this.gateway.ask(now);
-    if (isQuorate || (now >= suspicion.since + aloneMs && this.#isOwnLinkConfirmed(member, now))) {
+    if (!isQuorate && now >= suspicion.since + intervalMs) this.ownLink.askGateway(now);
+    const hasWaitedAlone = now >= suspicion.since + aloneMs;
+    if (isQuorate || (hasWaitedAlone && this.ownLink.isConfirmed(member, this.#monitored, now))) {
       suspicion.verdictAt = now + verifyMs;
       this.probes.verify(member, isQuorate ? helpersOfMany : helpersOfOne, now);
     }
     return false;
-  }
-
-  #isOwnLinkConfirmed(member: Member, now: SteadyMs): boolean {
-    // An earlier report is about a silence that has ended since, and may have been this node's own deafness.
-    const isReported = member.isGoneForMemberlist && now - this.#silenceBegan(member) >= memberlistVerdictMs;
-    return (isReported && !this.#wasFlooded(now)) || this.gateway.confirms(now);
-  }
-
-  /**
-   * Whether most datagrams of several members were lost before they fell silent. The loss was then on this node's own link, so
-   * memberlist's report shows only that this node receives nothing now. It would otherwise take the load back from the next node.
-   */
-  #wasFlooded(now: SteadyMs): boolean {
-    const lossy = this.#monitored.filter(({ loss }) => loss.wasHeavySince(now - this.timing.floodDistrustMs));
-    return lossy.length > 1 && lossy.length * 2 > this.#monitored.length;
   }
 
   #clear(member: Member): void {
@@ -410,8 +228,8 @@ export class FailureDetector {
 
   #failureOf(member: Member, isInDoubt: boolean, now: SteadyMs): DetectedFailure {
     const accusers = this.#reportingNodes(member, now);
-    const hasWitness = (isInDoubt || accusers.length === 0) && this.gateway.answer(now) === "confirms";
-    return { member, accusers, hasWitness, silentMs: now - this.#silenceBegan(member) };
+    const hasWitness = (isInDoubt || accusers.length === 0) && this.ownLink.gatewayAnswer(now) === "confirms";
+    return { member, accusers, hasWitness, silentMs: now - member.silentSince };
   }
 
   /**
@@ -426,14 +244,8 @@ export class FailureDetector {
     const suspects = this.#monitored.filter(
       (each) => each.monitoring.suspicion && this.roster.isListed(each),
     );
-    const beyond =
-      suspects.length === 0
-        ? []
-        : monitoredNodesOf(
-            this.roster,
-            zone,
-            (each) => this.roster.isInRing(each) && !each.monitoring.suspicion,
-          );
+    const isUnsuspected = (each: Member): boolean => this.roster.isInRing(each) && !each.monitoring.suspicion;
+    const beyond = suspects.length === 0 ? [] : monitoredNodesOf(this.roster, zone, isUnsuspected);
     const next = [...new Set([...own, ...suspects, ...beyond])].filter((each) => each.isAlive);
     for (const former of this.#monitored) {
       if (next.includes(former)) continue;
@@ -462,15 +274,11 @@ export class FailureDetector {
       .map(([node]) => node);
   }
 
-  #silenceBegan(member: Member): SteadyMs {
-    return Math.max(member.lastSignAt, member.monitoring.adoptedAt);
-  }
-
   #deadline(member: Member): SteadyMs {
     const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.timing;
     const isHeard = member.lastSignAt >= member.monitoring.adoptedAt;
     const waitMs = (isHeard ? silenceMs : adoptionMs) + Math.max(takeoverDelayMs, member.loss.delayMs);
-    const timeoutAt = this.#silenceBegan(member) + waitMs + this.awareness.extraTimeoutMs(intervalMs);
-    return Math.max(timeoutAt, this.#reconnectedAt + reconnectMs);
+    const timeoutAt = member.silentSince + waitMs + this.awareness.extraTimeoutMs(intervalMs);
+    return Math.max(timeoutAt, this.ownLink.graceEndsAt);
   }
 }

@@ -4,8 +4,8 @@
  */
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { monitoringNodesOf } from "./failure_detector.ts";
 import type { Member, Roster, Self } from "./members.ts";
+import { monitoringNodesOf } from "./monitoring.ts";
 import type { RingContext } from "./ring.ts";
 import { monitorsPerNode } from "./timing.ts";
 import type { MessageOf, Outbox } from "./wire.ts";

@@ -165,6 +165,11 @@ export class Member {
   get lastSignAt(): SteadyMs {
     return Math.max(this.heardAt, this.vouchedAt);
   }
+
+  /** From when the member's silence counts, which is not before this node has begun to monitor it. */
+  get silentSince(): SteadyMs {
+    return Math.max(this.lastSignAt, this.monitoring.adoptedAt);
+  }
 }
 
 const retiredBootsMax = 16;

@@ -17,8 +17,8 @@
  * ```
  */
 
-export type { GatewayAnswer } from "./failure_detector.ts";
 export type { RingPeer } from "./members.ts";
+export type { GatewayAnswer } from "./own_link.ts";
 export { Ring } from "./ring.ts";
 export type { RingMemberState, RingState } from "./state.ts";
 export {

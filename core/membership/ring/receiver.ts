@@ -1,7 +1,7 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import { monitoringNodesOf } from "./failure_detector.ts";
 import { backupsMax } from "./heartbeat.ts";
 import { type Member, supersedes } from "./members.ts";
+import { monitoringNodesOf } from "./monitoring.ts";
 import type { RingContext } from "./ring.ts";
 import { recoverFromRollback, reportRejection } from "./rollback.ts";
 import type { FlapCount } from "./status_updates.ts";

@@ -1,14 +1,11 @@
 import { floodDistrustMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { Awareness } from "./awareness.ts";
 import { Dissemination, Sync } from "./dissemination.ts";
-import {
-  Awareness,
-  FailureDetector,
-  type GatewayAnswer,
-  GatewayStatus,
-  monitoringNodesOf,
-} from "./failure_detector.ts";
+import { FailureDetector } from "./failure_detector.ts";
 import { Heartbeat, Probes } from "./heartbeat.ts";
 import { type RingPeer, Roster, Self } from "./members.ts";
+import { monitoringNodesOf } from "./monitoring.ts";
+import { type GatewayAnswer, OwnLink } from "./own_link.ts";
 import { Receiver } from "./receiver.ts";
 import type { RingState } from "./state.ts";
 import { FlapCount, StatusUpdates } from "./status_updates.ts";
@@ -42,11 +39,11 @@ function buildContext(options: RingOptions) {
   const self = new Self(node, boot, startedAt, roster);
   const outbox = new Outbox(self);
   const probes = new Probes(roster, self, outbox, random, countersStartAt);
-  const gateway = new GatewayStatus(outbox, timing);
+  const ownLink = new OwnLink(outbox, timing);
   const dissemination = new Dissemination(roster, self, outbox, random);
   const statuses = new StatusUpdates(roster, self, outbox, dissemination, timing);
   const sync = new Sync(roster, self, outbox, timing);
-  const detector = new FailureDetector(roster, self, outbox, probes, gateway, awareness, timing);
+  const detector = new FailureDetector(roster, self, outbox, probes, ownLink, awareness, timing);
   return {
     timing,
     random,
@@ -56,7 +53,7 @@ function buildContext(options: RingOptions) {
     self,
     outbox,
     probes,
-    gateway,
+    ownLink,
     dissemination,
     statuses,
     sync,
@@ -131,15 +128,13 @@ export class Ring {
 
   /** Neither a monitored node nor the default gateway answers. */
   get isIsolated(): boolean {
-    return this.#context.detector.isIsolated;
+    return this.#context.ownLink.isIsolated;
   }
 
   /** Returns from when the silence of a member that this node monitors counts, and Infinity for any other member. */
   heardAt(node: string): SteadyMs {
     const member = this.#context.roster.get(node);
-    return member?.monitoring.isMonitored
-      ? Math.max(member.lastSignAt, member.monitoring.adoptedAt) + member.loss.delayMs
-      : Infinity;
+    return member?.monitoring.isMonitored ? member.silentSince + member.loss.delayMs : Infinity;
   }
 
   /** Returns the last facts that a member has published. */
@@ -158,9 +153,9 @@ export class Ring {
 
   /** Sets all other speakers that the cluster lists. A member that is not in the list is forgotten, and not declared dead. */
   setPeers(peers: readonly RingPeer[], now: SteadyMs): RingAction[] {
-    const { roster, self, timing, detector } = this.#context;
+    const { roster, self, timing, ownLink } = this.#context;
     if (roster.setPeers(peers) && self.state === "alive") this.#heartbeat.peersChanged(now);
-    if (roster.size === 0) detector.isIsolated = false;
+    if (roster.size === 0) ownLink.isIsolated = false;
     this.#settlesAt ??= now + timing.settleMs;
     this.#listedAt ??= now;
     return this.#done(now);
@@ -171,7 +166,7 @@ export class Ring {
   }
 
   setOwnLinkLossy(isLossy: boolean): void {
-    this.#context.detector.isOwnLinkLossy = isLossy;
+    this.#context.ownLink.isLossy = isLossy;
   }
 
   setSafeMode(isOn: boolean): void {
@@ -235,7 +230,8 @@ export class Ring {
 
   /** Sets whether this node's link has a carrier. Without one, the node reports no other member as failed. */
   setCarrier(hasCarrier: boolean, now: SteadyMs): RingAction[] {
-    this.#context.detector.setCarrier(hasCarrier, now);
+    this.#context.ownLink.setCarrier(hasCarrier, now);
+    this.#context.detector.reconsider();
     return this.#done(now);
   }
 
@@ -249,8 +245,8 @@ export class Ring {
 
   /** Takes the answer to the action `ask-gateway`. */
   gatewayAnswered(answer: GatewayAnswer, now: SteadyMs): RingAction[] {
-    const { gateway, detector } = this.#context;
-    gateway.answered(answer, now);
+    const { ownLink, detector } = this.#context;
+    ownLink.gatewayAnswered(answer, now);
     detector.reconsider();
     return this.#done(now);
   }
@@ -262,7 +258,7 @@ export class Ring {
   }
 
   tick(now: SteadyMs): RingAction[] {
-    const { detector, dissemination, statuses } = this.#context;
+    const { detector, ownLink, dissemination, statuses } = this.#context;
     if (this.#heartbeat.nextDeadline() <= now) {
       this.#heartbeat.tick(now);
       this.#flapCount.tick(now);
@@ -275,7 +271,7 @@ export class Ring {
     if (statuses.nextDeadline() <= now) statuses.tick(now);
     if (this.#heartbeat.isBeating && detector.nextDeadline() <= now) {
       const failures = detector.findFailures(now);
-      statuses.publish(failures, detector.isIsolated, now);
+      statuses.publish(failures, ownLink.isIsolated, now);
     }
     return this.#done(now);
   }
@@ -310,13 +306,13 @@ export class Ring {
   }
 
   state(now: SteadyMs): RingState {
-    const { roster, self, detector, awareness, statuses, outbox } = this.#context;
+    const { roster, self, detector, ownLink, awareness, statuses, outbox } = this.#context;
     const isSettled = this.#settlesAt === Infinity;
     const members = roster.members();
     return {
       incarnation: self.incarnation,
       awareness: awareness.level,
-      hasCarrier: detector.hasCarrier,
+      hasCarrier: ownLink.hasCarrier,
       hasSilentTarget: detector.overdueNodes(now).length > 0,
       isSettled,
       flaps: this.flaps,

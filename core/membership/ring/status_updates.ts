@@ -6,8 +6,9 @@
 import { assert } from "#core/bytes/mod.ts";
 import { dampedCountKeptMs, dampedFromFlaps, flapWindowMs, type SteadyMs } from "#core/time/mod.ts";
 import type { Dissemination } from "./dissemination.ts";
-import { type DetectedFailure, monitoringNodesOf } from "./failure_detector.ts";
+import type { DetectedFailure } from "./failure_detector.ts";
 import { factsMessage, type Member, type Roster, type Self, supersedes } from "./members.ts";
+import { monitoringNodesOf } from "./monitoring.ts";
 import type { Verdict } from "./state.ts";
 import type { Timing } from "./timing.ts";
 import type { MemberStatus, Outbox, StatusReport } from "./wire.ts";

@@ -1,6 +1,6 @@
 /*
  * A node that misses other speakers' heartbeats cannot tell whether they have failed or its own link has. It therefore sends
- * an ARP or NDP request to its default gateway (core/membership/ring/failure_detector.ts).
+ * an ARP or NDP request to its default gateway (core/membership/ring/own_link.ts).
  */
 import {
   type ArpBudget,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { monitoredNodesOf, monitoringNodesOf } from "./failure_detector.ts";
 import { Roster } from "./members.ts";
+import { monitoredNodesOf, monitoringNodesOf } from "./monitoring.ts";
 import { nodeId } from "./wire.ts";
 
 const nodes = (count: number) => Array.from({ length: count }, (_, index) => `node${index + 1}`);
@@ -33,8 +33,8 @@ function rosterOf(
 const watcherNames = (roster: Roster, own: string, of: string, zone: string | undefined) =>
   monitoringNodesOf(roster, roster.get(of), zone).map((each) => each?.node ?? own);
 
-describe("watchersOf()", () => {
-  test("all nodes agree on all monitoring nodes, and targetsOf() is the reverse", () => {
+describe("monitoringNodesOf()", () => {
+  test("all nodes agree on all monitoring nodes, and monitoredNodesOf() is the reverse", () => {
     fc.assert(
       fc.property(anyRing, ({ count, zones, dead: isDead }) => {
         const names = nodes(count);
