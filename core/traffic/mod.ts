@@ -13,7 +13,6 @@
 
 export { bucketNodesOf, nodesWithConnections } from "./bucket_nodes.ts";
 export {
-  type BucketRules,
   type BucketTable,
   bucketTable,
   bucketTables,
@@ -21,7 +20,7 @@ export {
   type PortRule,
   portKey,
 } from "./bucket_rules.ts";
-export { bucketOwners, shareOf } from "./buckets.ts";
+export { type BucketNode, bucketOwners, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { whyCordonKeepsAddresses, whyCordonKeepsRoutes } from "./cordon.ts";
 export { anyNode, deadNodeSignals, nodeNumber } from "./dead_node_set.ts";

@@ -68,8 +68,8 @@ class Node1 {
     return this.order.wanted["serve-from"].tables.get("ip metallb_buckets");
   }
 
-  get rules() {
-    return this.speaker.ask("serve-from", ({ rules }) => rules);
+  get plan() {
+    return this.speaker.ask("serve-from", ({ services }) => services.plan);
   }
 
   get now() {
@@ -102,7 +102,7 @@ class Node1 {
 
   /** One digit for each node; a dash for one that is not in the table. */
   get weights(): string[] {
-    return this.rules.ports.map(({ table }) =>
+    return this.plan.ports.map(({ table }) =>
       names.map((name) => table.bucketNodes.find((each) => each.node === name)?.weight ?? "-").join(""),
     );
   }
