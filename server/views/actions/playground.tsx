@@ -110,13 +110,13 @@ function Outcome({ tried }: Pick<PlaygroundProps, "tried">) {
   );
 }
 
-/** It sends the editor, whose text may be newer than this result. The hidden button comes first, so that Enter still only tries. */
+/** It sends the editor, whose text may be newer than this result. The hidden button comes first, so that Enter in a field still only tries. */
 function CreateButton({ namespace, name }: { namespace: string; name: string }) {
   if (!may("create", { kind: "Service", namespace, name })) return null;
   const ofEditor = { type: "submit", form: "editor", name: "source", value: "text" } as const;
   return (
     <>
-      <button {...ofEditor} hidden />
+      <button {...ofEditor} value="fields" hidden />
       <button {...ofEditor} id="create-service" formaction="/preview">
         {t("playground.create")}
       </button>
