@@ -197,6 +197,12 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
 
   /** The history shows a wrong AS number with its outages, and Undo mends it. */
   async function undoMistake(): Promise<void> {
+    // The time before a Service's first answer is no outage.
+    const isUp = async () => {
+      const answer = await page.request.get(`${origin}/api/v1/availability?service=default/bgp-demo`);
+      return (await answer.json()).upMs > 0;
+    };
+    await eventually("the Service counts as up", isUp, 60_000, 1_000);
     await cluster.kubectl(
       "patch",
       "bgppeer",
