@@ -134,7 +134,7 @@ fuzz("speaker facts", {
     const read = decodeSpeakerFacts(bytes);
     if (typeof read === "string") return false;
     // The encoder writes only today's format, which has the fields that the facts of an older release lack.
-    const today = { networks: [], ...read, level: Math.max(0, read.level) };
+    const today = { networks: [], failingAddresses: [], ...read };
     expect(decodeSpeakerFacts(encodeSpeakerFacts(today))).toEqual(today);
     return true;
   },
