@@ -75,7 +75,8 @@ export class Transport {
     for (let attempt = 1; ; attempt++) {
       try {
         const answer = await this.#exchange(request, read);
-        contact?.allowed(request);
+        // An optional right is often limited to one name, and then says nothing about the other objects of its kind.
+        if (!request.mayLackPermission) contact?.allowed(request);
         return answer;
       } catch (error) {
         if (!(error instanceof KubeError) || (request.mayLackPermission && error.isMissingRight)) throw error;

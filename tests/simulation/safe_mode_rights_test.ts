@@ -13,7 +13,7 @@ async function startWithoutRight(controllerOptions = {}) {
   cluster.accounts = accounts;
   const rights = accounts
     .rights()
-    .filter(({ verb, resource }) => verb === "list" && resource === "configmaps");
+    .filter(({ verb, resourceNames }) => verb === "list" && resourceNames?.includes(safeModeName));
   const restores = await Promise.all(rights.map((right) => accounts.take(right)));
   await cluster.pool("pool", "10.0.0.0/24");
   await cluster.advertise();

@@ -12,11 +12,13 @@ export interface Right {
   readonly rule: number;
   readonly verb: string;
   readonly resource: string;
+  readonly resourceNames?: string[];
 }
 
 interface Rule {
   readonly apiGroups: string[];
   readonly resources: string[];
+  readonly resourceNames?: string[];
   readonly verbs: string[];
 }
 
@@ -50,11 +52,11 @@ export class Accounts {
   /** Every right of the manifests, one by one. */
   rights(): Right[] {
     return [...this.#roles].flatMap(([role, { rules }]) =>
-      rules.flatMap(({ resources, verbs }, rule) =>
+      rules.flatMap(({ resources, resourceNames, verbs }, rule) =>
         resources.flatMap((resource) =>
           verbs.map((verb) => ({
             part: role.endsWith("speaker") ? ("speaker" as const) : ("controller" as const),
-            ...{ role, rule, verb, resource },
+            ...{ role, rule, verb, resource, resourceNames },
           })),
         ),
       ),
