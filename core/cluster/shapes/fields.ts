@@ -49,7 +49,11 @@ export const text = v.pipe(
 export const texts = v.array(text);
 export const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 export const flag = v.boolean();
-export const durationMs = v.pipe(v.number(), v.finite(), v.description("Milliseconds"));
+export const durationMs = v.pipe(
+  v.number(),
+  v.check((ms) => Math.abs(ms) <= 1e15, "Invalid duration: it is too long to be shown"),
+  v.description("Milliseconds"),
+);
 export const instant: v.GenericSchema<number, Instant> = v.pipe(
   v.number(),
   v.check((at) => Math.abs(at) <= 1e15, "Invalid time: it is too far from 1970 to be shown"),
