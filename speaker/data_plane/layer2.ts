@@ -111,6 +111,8 @@ export class Layer2 implements Timed {
    * time.
    */
   readonly #taken = new Map<Owned, number>();
+  /** The handovers that were interrupted by the loss of their target, until the main thread has decided about that loss. */
+  readonly #interrupted = new Map<Owned, { readonly to: string; readonly loss: number }>();
   /** The addresses that are being probed for, and that no node has ever announced. */
   readonly #unused = new Set<Owned>();
   /** The number of times that another speaker has failed or left. */
@@ -155,14 +157,24 @@ export class Layer2 implements Timed {
 
   /**
    * Applies a change of the owned addresses: new ones are announced, unchanged ones are left alone. The last piece also
-   * drops addresses that were taken over after one of the first `losses` failures and are not wanted. Those of later
-   * losses stay, because the main thread did not know of these losses yet.
+   * undoes what this thread did by itself after the first `losses` failures. The results of later losses stay, because the
+   * main thread did not know of these yet.
    */
   answer({ wanted, unwanted, isLast, losses }: AnswerPiece, now: SteadyMs): void {
     for (const address of unwanted) this.#drop(this.owned.find(address));
     for (const each of wanted) this.#want(each, now);
-    if (isLast) for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
+    if (isLast) this.#undoUnconfirmed(losses, now);
     this.ports.listen(now);
+  }
+
+  /** If a lost node returns at once, the election does not change, and the main thread says nothing about its addresses. */
+  #undoUnconfirmed(losses: number, now: SteadyMs): void {
+    for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
+    for (const [entry, { to, loss }] of this.#interrupted) {
+      if (loss > losses) continue;
+      this.#interrupted.delete(entry);
+      this.#yield(entry, to, now);
+    }
   }
 
   /** Repeats the gratuitous burst of these addresses. */
@@ -200,7 +212,10 @@ export class Layer2 implements Timed {
     if (this.#isLeaving) return;
     this.speakersChanged(now);
     if (why === "left") this.handover.left(node, now);
-    for (const entry of this.handover.gone(node)) this.#announce(entry, now);
+    for (const entry of this.handover.gone(node)) {
+      this.#interrupted.set(entry, { to: node, loss: this.#losses });
+      this.#announce(entry, now);
+    }
     if (hasStandIn) return;
     const { report, clock } = this.options;
     for (const { address, interfaces, behind, needsProbe } of this.#backup.values()) {
@@ -328,6 +343,7 @@ export class Layer2 implements Timed {
     }
     const { entry, what } = found;
     this.#taken.delete(entry);
+    this.#interrupted.delete(entry);
     if (what === "new") {
       this.ports.include(entry);
       if (wanted.yieldingTo !== undefined) this.#release(entry, wanted.yieldingTo, "limit");
@@ -353,6 +369,7 @@ export class Layer2 implements Timed {
     if (!entry) return;
     this.owned.remove(entry.address);
     this.#taken.delete(entry);
+    this.#interrupted.delete(entry);
     this.#unused.delete(entry);
     this.#probing.stop(entry);
     this.handover.forget(entry);
