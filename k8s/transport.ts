@@ -75,7 +75,7 @@ export class Transport {
     for (let attempt = 1; ; attempt++) {
       try {
         const answer = await this.#exchange(request, read);
-        // An optional right is often limited to one name, and then says nothing about the other objects of its kind.
+        // RBAC may allow an optional request by resourceNames, so its success does not end a denial for other objects of that kind.
         if (!request.mayLackPermission) contact?.allowed(request);
         return answer;
       } catch (error) {

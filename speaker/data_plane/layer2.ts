@@ -167,7 +167,10 @@ export class Layer2 implements Timed {
     this.ports.listen(now);
   }
 
-  /** If a lost node returns at once, the election does not change, and the main thread says nothing about its addresses. */
+  /**
+   * Drops the takeovers and resumes the handovers that the main thread has left unchanged after these failures. That happens when a failed
+   * node returns at once, because the election then has the same result as before.
+   */
   #undoUnconfirmed(losses: number, now: SteadyMs): void {
     for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
     for (const [entry, { to, loss }] of this.#interrupted) {

@@ -110,7 +110,10 @@ function Outcome({ tried }: Pick<PlaygroundProps, "tried">) {
   );
 }
 
-/** It sends the editor, whose text may be newer than this result. The hidden button comes first, so that Enter in a field still only tries. */
+/**
+ * The button submits the editor's form, because the user may have typed since this result was shown. Enter in a field triggers a form's
+ * first submit button. A hidden button therefore comes first, which updates the result and creates no Service.
+ */
 function CreateButton({ namespace, name }: { namespace: string; name: string }) {
   if (!may("create", { kind: "Service", namespace, name })) return null;
   const ofEditor = { type: "submit", form: "editor", name: "source", value: "text" } as const;
