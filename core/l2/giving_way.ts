@@ -5,7 +5,8 @@
  * That speaker may be alone too, and the two cannot talk. So each waits, asks for the address, and gives way only if the other
  * still answers. The more patient one keeps the address: a node that reaches its gateway, or else the one with the higher MAC.
  *
- * Afterwards the node asks each rival for one address at a time. If the rival falls silent, it probes for all of them.
+ * Afterwards the node asks each rival for one address at a time. If the rival falls silent, it probes for all of them, and takes
+ * them back. The silence may be this node's own fault, such as a card that cannot send, so it goes on asking for one of them.
  */
 import type { Mac } from "#core/net/mod.ts";
 import { contestAfterMs, type SteadyMs } from "#core/time/mod.ts";
@@ -14,6 +15,8 @@ export interface Isolation {
   /** The MACs of the speakers that this node cannot reach. */
   readonly macs: readonly Mac[];
   readonly reachesGateway: boolean;
+  /** The failover delay. A rival must be silent for this much longer before its addresses are taken back. */
+  readonly takeoverDelayMs: number;
 }
 
 export interface GivingWayUser<Address> {
@@ -31,6 +34,7 @@ const answerWithinMs = 1_000;
 const turnMs = 50;
 const requestsPerTurn = 64;
 const watchEveryMs = 250;
+const retakenEveryMs = 1_000;
 const unansweredMax = 3;
 
 /** The addresses that are left to one MAC. The first is asked for. */
@@ -44,12 +48,16 @@ interface Watch<Address> {
 export class GivingWay<Address> {
   #macs: ReadonlySet<Mac> = new Set();
   #reachesGateway = false;
+  #unansweredMax = unansweredMax;
   readonly #unasked = new Set<Address>();
   /** Both nodes answer. `dueAt` ends the patience, and then the wait for an answer. */
   readonly #contested = new Map<Address, { dueAt: SteadyMs; isAsked: boolean }>();
   readonly #watches = new Map<Mac, Watch<Address>>();
   /** This node has given way to them, and does not contest their addresses again. */
   readonly #winners = new Set<Mac>();
+  /** The addresses whose rival has fallen silent. The first is asked for at `#retakenAskAt`. */
+  readonly #retaken = new Set<Address>();
+  #retakenAskAt: SteadyMs = -Infinity;
   #turnAt: SteadyMs = -Infinity;
 
   constructor(private readonly user: GivingWayUser<Address>) {}
@@ -58,23 +66,29 @@ export class GivingWay<Address> {
   set(isolation: Isolation | undefined, now: SteadyMs): void {
     this.#macs = new Set(isolation?.macs);
     this.#reachesGateway = isolation?.reachesGateway ?? false;
+    this.#unansweredMax = unansweredMax + (isolation?.takeoverDelayMs ?? 0) / watchEveryMs;
     this.#contested.clear();
     if (isolation) return;
     this.#unasked.clear();
     this.#winners.clear();
     for (const mac of this.#watches.keys()) this.#endWatch(mac, "probe", now);
+    this.#retaken.clear();
   }
 
   /** This node answers for the address. If it is alone, it looks whether another does. */
   answers(address: Address): void {
     if (this.#macs.size === 0) return;
-    this.forget(address);
+    this.#stopAsking(address);
     this.#unasked.add(address);
   }
 
   /** Another host has claimed an address that this node answers for. True if this node gives way now. */
   contested(address: Address, mac: Mac, ownMac: Mac, now: SteadyMs): boolean {
     if (!this.#macs.has(mac)) return false;
+    if (this.#retaken.delete(address)) {
+      for (const each of this.#retaken) this.#unasked.add(each);
+      this.#retaken.clear();
+    }
     const waitMs =
       (this.#reachesGateway ? patienceMs.reachesGateway : 0) + (ownMac > mac ? patienceMs.higherMac : 0);
     if (!this.#contested.getOrInsert(address, { dueAt: now + waitMs, isAsked: false }).isAsked) return false;
@@ -98,18 +112,29 @@ export class GivingWay<Address> {
   }
 
   forget(address: Address): void {
+    this.#retaken.delete(address);
+    this.#stopAsking(address);
+  }
+
+  #stopAsking(address: Address): void {
     this.#unasked.delete(address);
     this.#contested.delete(address);
     for (const { addresses } of this.#watches.values()) addresses.delete(address);
   }
 
   nextDeadline(): SteadyMs {
-    return this.#unasked.size + this.#contested.size + this.#watches.size > 0 ? this.#turnAt : Infinity;
+    if (this.#unasked.size + this.#contested.size + this.#watches.size > 0) return this.#turnAt;
+    return this.#retaken.size > 0 ? this.#retakenAskAt : Infinity;
   }
 
   tick(now: SteadyMs): void {
     if (this.nextDeadline() > now) return;
     this.#turnAt = now + turnMs;
+    const [retaken] = this.#retaken;
+    if (retaken !== undefined && now >= this.#retakenAskAt) {
+      this.#retakenAskAt = now + retakenEveryMs;
+      this.#unasked.add(retaken);
+    }
     for (const address of this.#dueRequests(now).take(requestsPerTurn)) this.user.ask(address, now);
     for (const [mac, watch] of this.#watches) if (watch.askAt <= now) this.#check(mac, watch, now);
   }
@@ -151,7 +176,7 @@ export class GivingWay<Address> {
     // After a restart or a pause, the working node finds that the other one has its addresses.
     const mayContest = this.#reachesGateway && !this.#winners.has(mac) && now >= watch.since + contestAfterMs;
     watch.askAt = now + watchEveryMs;
-    if (first === undefined || watch.unanswered++ >= unansweredMax) this.#endWatch(mac, "probe", now);
+    if (first === undefined || watch.unanswered++ >= this.#unansweredMax) this.#endWatch(mac, "probe", now);
     else if (mayContest) this.#endWatch(mac, "announce", now);
     else this.user.ask(first, now);
   }
@@ -159,6 +184,10 @@ export class GivingWay<Address> {
   #endWatch(mac: Mac, next: "probe" | "announce", now: SteadyMs): void {
     const addresses = this.#watches.get(mac)?.addresses ?? [];
     this.#watches.delete(mac);
-    for (const address of addresses) this.user[next](address, now);
+    this.#retakenAskAt = now + retakenEveryMs;
+    for (const address of addresses) {
+      if (next === "probe") this.#retaken.add(address);
+      this.user[next](address, now);
+    }
   }
 }

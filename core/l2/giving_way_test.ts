@@ -4,7 +4,13 @@ import { GivingWay } from "./giving_way.ts";
 const macs = { low: "02:00:00:00:00:01", rival: "02:00:00:00:00:02", high: "02:00:00:00:00:03" };
 
 /** A node that is alone, and answers for some addresses. `answering` answers its requests at once. */
-function alone({ count = 1, reachesGateway = false, ownMac = macs.low, answering = macs.rival } = {}) {
+function alone({
+  count = 1,
+  reachesGateway = false,
+  ownMac = macs.low,
+  answering = macs.rival,
+  takeoverDelayMs = 0,
+} = {}) {
   const asked: number[] = [];
   const answered = new Set(Array.from({ length: count }, (_, index) => index));
   const take = (address: number) => void answered.add(address);
@@ -14,7 +20,7 @@ function alone({ count = 1, reachesGateway = false, ownMac = macs.low, answering
     probe: take,
     announce: take,
   });
-  node.set({ macs: [macs.rival], reachesGateway }, 0);
+  node.set({ macs: [macs.rival], reachesGateway, takeoverDelayMs }, 0);
   for (const address of answered) node.answers(address);
   let now = 0;
   /** Returns the number of requests. */
@@ -68,6 +74,24 @@ test("5,000 addresses are watched with four requests a second, and return a seco
   expect([runUntil(20_000), answered.size]).toEqual([40, 0]);
   runUntil(21_010, false);
   expect(answered.size).toBe(5_000);
+});
+
+test("with a failover delay of 5 s, an address returns 6 s after its rival's end", () => {
+  const { answered, runUntil } = alone({ takeoverDelayMs: 5_000 });
+  runUntil(1_000);
+  runUntil(6_500, false);
+  expect(answered.size).toBe(0);
+  runUntil(7_100, false);
+  expect(answered.size).toBe(1);
+});
+
+test("a node that has taken addresses back asks once a second, and gives all up when the rival answers again", () => {
+  const { answered, runUntil } = alone({ count: 20 });
+  runUntil(1_000);
+  runUntil(3_000, false);
+  expect([runUntil(13_000, false), answered.size]).toEqual([10, 20]);
+  runUntil(14_500);
+  expect(answered.size).toBe(0);
 });
 
 test("when the node is no longer alone, it probes for the addresses that it still has", () => {

@@ -24,10 +24,18 @@ import {
   Probing,
   type Rival,
 } from "#core/l2/mod.ts";
-import { addressInField, type IpAddress, isLinkLocalPrefix, type Mac, macFromBytes } from "#core/net/mod.ts";
+import {
+  addressInField,
+  type IpAddress,
+  isLinkLocalPrefix,
+  type Mac,
+  macFromBytes,
+  prefixContains,
+} from "#core/net/mod.ts";
 import type { BackupAddress, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { sendProbes } from "./arp_probes.ts";
+import { DeafCards } from "./deaf_cards.ts";
 import { Frames } from "./frames.ts";
 import { Gateways } from "./gateways.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
@@ -104,6 +112,9 @@ export class Layer2 implements Timed {
     mayAsk: (entry, now) => this.ports.carrying(entry).every((port) => port.hasRoom("question", 3, now)),
     probe: (entry, now) => this.#startProbing(entry, now),
     announce: (entry, now) => this.#takeOver(entry, now),
+  });
+  readonly #deafCards = new DeafCards<Owned>((entry, now) => {
+    if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
   });
   readonly #backup = new Map<string, BackupAddress>();
   /**
@@ -197,6 +208,7 @@ export class Layer2 implements Timed {
   setIsolation(isolation: Isolation | undefined, now: SteadyMs): void {
     if (this.#isLeaving) return;
     this.#givingWay.set(isolation, now);
+    this.#deafCards.setIsolated(isolation !== undefined, now);
     for (const entry of this.owned.values()) if (entry.isAnswered) this.#givingWay.answers(entry);
     this.speakersChanged(now);
   }
@@ -228,6 +240,7 @@ export class Layer2 implements Timed {
       this.#taken.set(found.entry, this.#losses);
       this.ports.include(found.entry);
       if (needsProbe) this.#probeFirst(found.entry, now);
+      else if (this.#isDeafFor(found.entry)) this.#waitForFrames(found.entry);
       else this.#takeOver(found.entry, now);
       report({
         type: "taken",
@@ -301,6 +314,7 @@ export class Layer2 implements Timed {
       this.handover.nextDeadline(),
       this.#disputes.nextDeadline(),
       this.#givingWay.nextDeadline(),
+      this.#deafCards.nextDeadline(),
       this.#gateways.schedule.nextDeadline(),
       this.#reports.nextDeadline(),
     );
@@ -315,6 +329,7 @@ export class Layer2 implements Timed {
     this.handover.tick(now);
     this.#settleDisputes(now);
     this.#givingWay.tick(now);
+    this.#deafCards.tick(now);
     this.#gateways.tick(now);
     this.#reports.tick(this.owned, now);
   }
@@ -377,6 +392,7 @@ export class Layer2 implements Timed {
     this.#probing.stop(entry);
     this.handover.forget(entry);
     this.#givingWay.forget(entry);
+    this.#deafCards.forget(entry);
     this.#gateways.schedule.stop(entry);
     this.#reports.forget(entry);
     this.ports.exclude(entry);
@@ -424,8 +440,25 @@ export class Layer2 implements Timed {
 
   /** If the link went down after the last probe, an answer may have been lost. The probes are then repeated when it returns. */
   #probesPassed(entry: Owned, now: SteadyMs): void {
-    if (this.ports.all.some((port) => port.carries(entry))) this.#begin(entry, now, patient);
+    if (!entry.isAnswered && this.#isDeafFor(entry)) this.#waitForFrames(entry);
+    else if (this.ports.all.some((port) => port.carries(entry))) this.#begin(entry, now, patient);
     else this.#probing.hold(entry);
+  }
+
+  /** Whether no card in the address's subnet has received a frame since this node lost the other speakers and its gateway. */
+  #isDeafFor(entry: Owned): boolean {
+    if (!this.options.hearsNothing()) return false;
+    const address = addressInField(entry.bytes);
+    const cards = this.ports
+      .carrying(entry)
+      .filter(({ connected }) => connected.some((subnet) => prefixContains(subnet, address)));
+    return cards.length > 0 && cards.every(({ name }) => this.#deafCards.has(name));
+  }
+
+  #waitForFrames(entry: Owned): void {
+    entry.isAnswered = false;
+    this.#probing.hold(entry);
+    this.#deafCards.wait(entry);
   }
 
   #begin(entry: Owned, now: SteadyMs, options?: BurstOptions): void {

@@ -176,8 +176,10 @@ async function onNewSite(
 ): Promise<string[]> {
   const controlPlane = plugsOf(network.shape, "control");
   const simulation = { seed: seed + options.timing, trace: options.trace && console.log, controlPlane };
-  const { failure } = await simulate(simulation, (lan) =>
-    work(new SimulatedSite(lan, network, settings, options.idle)),
-  );
+  const { failure } = await simulate(simulation, (lan) => {
+    // Otherwise the packets of the checks would change which packets of BFD and BGP are lost (separate_timers.ts).
+    lan.separatesStreams = options.compare !== undefined;
+    return work(new SimulatedSite(lan, network, settings, options.idle));
+  });
   return failure ? [`${failure.invariant}: ${failure.message}`] : [];
 }

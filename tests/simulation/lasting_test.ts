@@ -96,6 +96,7 @@ if (isAll)
       ["a flooded node trusts a speaker that restarts", "edge-nodes --seed 48"],
       ["a full link gets no address from a lossy node", "second-card --seed 211"],
       ["a card that cannot send loses its addresses although it receives traffic", "second-card --seed 506"],
+      ["BFD ends the session of a node that loses nine of ten packets", "two-nodes --seed 4023"],
     ])("%s", (_, round) => expectPassed(`--compare --shape ${round}`));
 
     test.each([
@@ -106,6 +107,11 @@ if (isAll)
       ["a lost gateway beside a flooded node", "two-nodes --seed 2013"],
       ["a node that cannot send again and again", "two-racks --seed 6"],
       ["a gateway that answers for one second in nine", "edge-nodes --seed 3036"],
+      ["a deaf node that hears again just after it has lost the others", "two-nodes --seed 2037"],
+      ["a flood that BFD notices", "two-nodes --seed 4023"],
+      ["an isolated node whose second card cannot send", "second-card --seed 4030"],
+      ["a dead node beside one whose gateway comes and goes", "edge-nodes --seed 4040"],
+      ["a node that returns for one second in nine", "flat --seed 3036"],
     ])("with the default settings, %s does no more harm than in safe mode", (_, round) =>
       expectPassed(`--compare default --shape ${round}`),
     );

@@ -181,7 +181,7 @@ export class FailureDetector {
 
   /** Takes the next step for a member that has timed out. Returns true when the member is dead. */
   #escalate(member: Member, now: SteadyMs): boolean {
-    const { intervalMs, aloneMs, verifyMs } = this.timing;
+    const { intervalMs, aloneMs, verifyMs, takeoverDelayMs } = this.timing;
     const otherMonitors = this.#otherMonitors(member);
     if (!member.monitoring.suspicion) {
       member.monitoring.suspicion = { since: now, nextReportAt: now, verdictAt: Infinity };
@@ -199,8 +199,9 @@ export class FailureDetector {
     }
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt <= now;
     const otherReports = this.#reportingNodes(member, now).length;
-    // A flooded link passes datagrams in streaks, after which the loss of each member looks light.
-    if (this.ownLink.isLossy && otherReports === 0 && now < suspicion.since + heavyLossDelayMs) return false;
+    // A flooded link passes datagrams in streaks, after which the loss of each member looks light. The failover delay counts towards that wait.
+    const lossDelayEndsAt = suspicion.since + heavyLossDelayMs - takeoverDelayMs;
+    if (this.ownLink.isLossy && otherReports === 0 && now < lossDelayEndsAt) return false;
     const isQuorate = otherReports + 1 >= Math.min(2, otherMonitors.length + 1);
     if (!isQuorate && now >= suspicion.since + intervalMs) this.ownLink.askGateway(now);
     const hasWaitedAlone = now >= suspicion.since + aloneMs;

@@ -86,3 +86,12 @@ test("a node whose own link loses packets waits 5 s longer unless another node a
   own.run(1_500, []);
   expect(own.changes()).toHaveLength(1);
 });
+
+test("a failover delay of 5 s is not added to that wait", () => {
+  const own = TestRing.among(2);
+  own.gateway = "confirms";
+  own.ring.setOwnLinkLossy(true);
+  own.ring.setTakeoverDelay(5_000);
+  own.run(6_500, []);
+  expect(own.changes()).toHaveLength(1);
+});

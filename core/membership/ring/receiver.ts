@@ -29,7 +29,7 @@ export class Receiver {
 
   take(datagram: Datagram, now: SteadyMs): void {
     this.count++;
-    const { roster, self, outbox, statuses, detector } = this.context;
+    const { roster, self, outbox, statuses, detector, ownLink } = this.context;
     const from = roster.get(datagram.node);
     if (!from) return;
     const { message, boot } = datagram;
@@ -39,6 +39,8 @@ export class Receiver {
       return;
     }
     const trust = assess(from, datagram, self.boot, now);
+    // An isolated node repeats no announcement, so the isolation must end before an offer in this datagram is answered.
+    if (trust === "known" && ownLink.isIsolated) detector.reconsider();
     if (trust === "nothing") reportRejection(this.context, from, datagram, now);
     else if (trust === "misdirected") this.#greet(from, datagram, now);
     else if (message.kind === "data") {

@@ -38,13 +38,16 @@ class BfdPeers {
   }
 
   /** The BGP sessions know the addresses of unnumbered peers. */
-  decide({ peers, config, bgp, tables, isSendingOverloaded, isSafeMode }: BfdView): Yields {
+  decide({ peers, config, bgp, tables, settings, isSendingOverloaded, isSafeMode }: BfdView): Yields {
+    // A session that outlasts a flood keeps the link full, and only a speaker with NET_ADMIN can take the quiet addresses off it.
+    const mayWaitLonger = settings.netAdmin !== undefined && !isSafeMode;
     const addresses = new Map(bgp?.sessions.map(({ peer, address }) => [peer, address]));
     const paths = { addressOf: (peer: string) => addresses.get(peer), isConnected: tables.isConnected };
-    const profiles = isSendingOverloaded ? config.bfdProfiles.map(withLongDetection) : config.bfdProfiles;
-    const sessions = wantedSessions(peers, profiles, paths).map(({ settings, peers: names }) => {
-      const isNextHop = peers.some((peer) => names.includes(peer.name) && mayBeNextHop(peer, config));
-      return { settings: { ...settings, outlastsFullLink: !isNextHop && !isSafeMode }, peers: names };
+    const profiles =
+      mayWaitLonger && isSendingOverloaded ? config.bfdProfiles.map(withLongDetection) : config.bfdProfiles;
+    const sessions = wantedSessions(peers, profiles, paths).map((session) => {
+      const isNextHop = peers.some((peer) => session.peers.includes(peer.name) && mayBeNextHop(peer, config));
+      return { ...session, settings: { ...session.settings, outlastsFullLink: mayWaitLonger && !isNextHop } };
     });
     return this.#choose(sessions);
   }

@@ -213,8 +213,8 @@ describe("wantedSessions()", () => {
 });
 
 describe("a full link", () => {
-  function sessionWith(values: object) {
-    const part = new LonePart("bfd", {});
+  function sessionWith(values: object, settings: object = { netAdmin: {} }) {
+    const part = new LonePart("bfd", { settings });
     part.tick({ peers: [peer], config: { bfdProfiles: [profile], pools: [] }, ...values });
     return part.actions.at(-1).sessions[0];
   }
@@ -228,9 +228,18 @@ describe("a full link", () => {
     expect(sessionWith({ isSafeMode: true }).outlastsFullLink).toBe(false);
   });
 
+  test("does not prolong a session without NET_ADMIN", () => {
+    expect(sessionWith({ isSendingOverloaded: true }, {})).toMatchObject({
+      outlastsFullLink: false,
+      detectMultiplier: 4,
+    });
+  });
+
   test("does not prolong the session with a router to which the node sends traffic", () => {
     const config = { bfdProfiles: [profile], pools: [{ policy: { returnVia: "peer" } }] };
-    const sessions = [{}, { peers: [{ ...peer, routeImport: {} }] }, { config }].map(sessionWith);
+    const sessions = [{}, { peers: [{ ...peer, routeImport: {} }] }, { config }].map((values) =>
+      sessionWith(values),
+    );
     expect(sessions.map(({ outlastsFullLink }) => outlastsFullLink)).toEqual([true, false, false]);
   });
 });

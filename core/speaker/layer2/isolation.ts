@@ -21,7 +21,7 @@ const answerWithinMs = 500;
 
 const inputs = {
   needs: ["members", "config", "deadNodes", "reported", "isIsolated"],
-  consults: ["defaultGateways"],
+  consults: ["defaultGateways", "takeoverDelayMs"],
 } as const satisfies Inputs;
 type IsolationView = ViewOf<typeof inputs>;
 
@@ -75,7 +75,7 @@ class IsolationCheck {
   }
 
   #find(view: IsolationView): Isolation | undefined {
-    const { members, deadNodes, reported, tables } = view;
+    const { members, deadNodes, reported, tables, takeoverDelayMs } = view;
     const lost = members.list().filter(({ state }) => state !== "left");
     const isGatewayUnreachable = isCutOff(view) || (askedGateways(view).length > 0 && !this.#hasAnswer);
     // The network works, and only speakers are gone. With IPVS their nodes' kernels may answer ARP.
@@ -85,7 +85,7 @@ class IsolationCheck {
     const macs = lost.flatMap(
       ({ node, address }) => reported.last(node)?.macs ?? neighbours.get(address) ?? [],
     );
-    return macs.length > 0 ? { macs, reachesGateway: this.#hasAnswer } : undefined;
+    return macs.length > 0 ? { macs, reachesGateway: this.#hasAnswer, takeoverDelayMs } : undefined;
   }
 
   *#tell(isolation: Isolation | undefined): Yields {

@@ -27,6 +27,6 @@ test("a node that hears no heartbeat and no gateway gives way without waiting fo
     { type: "ring-ready" },
   );
   expect(play(1_000, { type: "isolated", isIsolated: true })).toEqual([]);
-  expect(play(1_500)).toEqual([{ macs, reachesGateway: false }]);
+  expect(play(1_500)).toEqual([{ macs, reachesGateway: false, takeoverDelayMs: 0 }]);
   expect(play(9_000, { type: "isolated", isIsolated: false })).toEqual([undefined]);
 });

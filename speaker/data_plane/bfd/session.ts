@@ -27,6 +27,7 @@ import { addressToBytes, type IpAddress, isLinkLocal, parseAddress } from "#core
 import type { BfdCounters, BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { isForwarding } from "#io/mod.ts";
+import type { Arrival } from "./full_link.ts";
 import type { Sender } from "./sockets.ts";
 
 /**
@@ -64,8 +65,7 @@ export class DrivenSession {
   readonly echoSecret = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
   lastDown: { at: SteadyMs; why: string } | undefined;
   lastDiscard: { at: SteadyMs; why: DiscardReason } | undefined;
-  /** Where and when the last control packet arrived. */
-  lastPacket: { interfaceIndex: number; at: SteadyMs } | undefined;
+  lastPacket: Arrival | undefined;
   #session: BfdSession;
   #deadline: SteadyMs = Infinity;
 

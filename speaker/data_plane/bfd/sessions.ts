@@ -1,5 +1,5 @@
 import type { TimeSource } from "#clock/mod.ts";
-import { receiveControlPacket, timeoutAt } from "#core/bfd/mod.ts";
+import { detectionTime, receiveControlPacket, timeoutAt, toMs } from "#core/bfd/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
@@ -8,7 +8,7 @@ import type { Datagram } from "#io/mod.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import { Echo, EchoMirror } from "./echo.ts";
-import { FullLinks } from "./full_link.ts";
+import { FullLinks, nextArrival } from "./full_link.ts";
 import { DrivenSession, sendsEcho, sessionParameters, tickMs } from "./session.ts";
 import { kindOf, SessionBook } from "./session_book.ts";
 import { type Receiver, Receivers, Sender } from "./sockets.ts";
@@ -216,7 +216,7 @@ export class BfdSessions implements Timed {
     if (!("discarded" in received)) {
       const { session, packet } = received;
       session.receive(packet, now);
-      session.lastPacket = { interfaceIndex: datagram.interfaceIndex, at: now };
+      session.lastPacket = nextArrival(session.lastPacket, datagram.interfaceIndex, now);
       if (session.settings.outlastsFullLink) this.#fullLinks.packetReceived(now);
       if (session.session.parameters.echoIntervalMs !== undefined)
         this.#echo.peerSeen(session, datagram, now);
@@ -255,7 +255,8 @@ export class BfdSessions implements Timed {
   #outlastFullLink(session: DrivenSession, now: SteadyMs): void {
     const { settings, lastPacket } = session;
     if (!settings.outlastsFullLink || !lastPacket) return;
-    const until = this.#fullLinks.waitsUntil(lastPacket, now);
+    const detectionMs = toMs(detectionTime(session.session) ?? 0);
+    const until = this.#fullLinks.waitsUntil(lastPacket, detectionMs, now);
     if (until !== undefined) session.apply({ type: "postpone", until }, now);
   }
 

@@ -139,7 +139,10 @@ export class Lan {
   answersChanged: () => void = () => {};
   /** Runs what goes on whatever a process does: packets under way, and the simulator's own work. */
   readonly kernel: Thread;
+  /** Whether each stream of packets draws its losses and delays from a sequence of its own, on which other packets have no influence. */
+  separatesStreams = false;
   readonly #random: () => number;
+  readonly #streams = new Map<string, () => number>();
 
   constructor(
     readonly scheduler: Scheduler,
@@ -159,14 +162,14 @@ export class Lan {
     return this.switchedShare(from, to) > 0;
   }
 
-  /** The time that the next IP packet takes; undefined if it is lost. */
-  transitMs(from: Host, to: Host): number | undefined {
-    return this.#timeFor(this.#routedShare(from, to), from, to);
+  /** The time that the next IP packet takes; undefined if it is lost. `stream` names the kind of packet, such as its port. */
+  transitMs(from: Host, to: Host, stream = "other"): number | undefined {
+    return this.#timeFor(this.#routedShare(from, to), from, to.eth0, stream);
   }
 
   /** The time that the next frame takes; undefined if it is lost. */
-  frameMs(from: Card, to: Card): number | undefined {
-    return this.#timeFor(this.switchedShare(from, to), from.host, to.host);
+  frameMs(from: Card, to: Card, stream = "other"): number | undefined {
+    return this.#timeFor(this.switchedShare(from, to), from.host, to, stream);
   }
 
   /** Hosts talk to each other's first cards, and to the router's card in their own subnet. */
@@ -190,21 +193,29 @@ export class Lan {
     return share;
   }
 
-  #timeFor(share: number, from: Host, to: Host): number | undefined {
-    if (share === 0 || (share < 1 && this.#random() >= share)) return undefined;
-    let transitMs = 0.1 + 0.2 * this.#random() + (from === to ? 0 : from.delayMs + to.delayMs);
+  #timeFor(share: number, from: Host, card: Card, stream: string): number | undefined {
+    const to = card.host;
+    const random = this.separatesStreams ? this.#randomOf(`${from.name} ${to.name} ${stream}`) : this.#random;
+    if (share === 0 || (share < 1 && random() >= share)) return undefined;
+    // Every frame changes the card's counter, but only the load and the ordinary traffic have a size.
+    if (from !== to) card.bytes.received++;
+    let transitMs = 0.1 + 0.2 * random() + (from === to ? 0 : from.delayMs + to.delayMs);
     for (const { loss, delayMs } of this.noises) {
-      if (this.#random() < loss) return undefined;
-      transitMs += delayMs * this.#random();
+      if (random() < loss) return undefined;
+      transitMs += delayMs * random();
     }
     return transitMs;
+  }
+
+  #randomOf(stream: string): () => number {
+    return this.#streams.getOrInsertComputed(stream, () => this.scheduler.randomFor(stream));
   }
 
   sendUdp(packet: UdpPacket, address: string, port: number): void {
     const to = this.hosts.get(address);
     if (!to || packet.from.isMisrouted) return;
     for (const { udpPort, isCut } of this.firewalls) if (udpPort === port && isCut(packet.from, to)) return;
-    this.#deliver(this.transitMs(packet.from, to), () => to.udpPorts.get(port)?.(packet));
+    this.#deliver(this.transitMs(packet.from, to, `UDP ${port}`), () => to.udpPorts.get(port)?.(packet));
   }
 
   /** Sends a frame from a packet socket. */

@@ -102,7 +102,8 @@ export class TcpSocket<Data = Uint8Array> implements Descriptor {
     const { lan } = host;
     if (!remote || this.#unsent.length === 0) return;
     const isRouted = host === remote || !(host.isMisrouted || remote.isMisrouted);
-    const transitMs = isRouted && lan.reaches(remote, host) ? lan.transitMs(host, remote) : undefined;
+    const transitMs =
+      isRouted && lan.reaches(remote, host) ? lan.transitMs(host, remote, `TCP ${this.port}`) : undefined;
     lan.kernel.after(transitMs ?? retransmitMs, () => {
       if (transitMs === undefined) this.#transmit(Math.min(2 * retransmitMs, retransmitMaxMs));
       else for (const segment of this.#unsent.splice(0)) this.#arrive(segment, remote);
