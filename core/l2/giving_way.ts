@@ -9,7 +9,7 @@
  * them back. The silence may be this node's own fault, such as a card that cannot send, so it goes on asking for one of them.
  */
 import type { Mac } from "#core/net/mod.ts";
-import { contestAfterMs, type SteadyMs } from "#core/time/mod.ts";
+import { contestAfterMs, heavyLossDelayMs, type SteadyMs } from "#core/time/mod.ts";
 
 export interface Isolation {
   /** The MACs of the speakers that this node cannot reach. */
@@ -43,12 +43,14 @@ interface Watch<Address> {
   readonly since: SteadyMs;
   askAt: SteadyMs;
   unanswered: number;
+  /** Whether an answer has come after a lost request. The rival's link may be full, so a short silence proves nothing. */
+  isLossy: boolean;
 }
 
 export class GivingWay<Address> {
   #macs: ReadonlySet<Mac> = new Set();
   #reachesGateway = false;
-  #unansweredMax = unansweredMax;
+  #takeoverDelayMs = 0;
   readonly #unasked = new Set<Address>();
   /** Both nodes answer. `dueAt` ends the patience, and then the wait for an answer. */
   readonly #contested = new Map<Address, { dueAt: SteadyMs; isAsked: boolean }>();
@@ -66,7 +68,7 @@ export class GivingWay<Address> {
   set(isolation: Isolation | undefined, now: SteadyMs): void {
     this.#macs = new Set(isolation?.macs);
     this.#reachesGateway = isolation?.reachesGateway ?? false;
-    this.#unansweredMax = unansweredMax + (isolation?.takeoverDelayMs ?? 0) / watchEveryMs;
+    this.#takeoverDelayMs = isolation?.takeoverDelayMs ?? 0;
     this.#contested.clear();
     if (isolation) return;
     this.#unasked.clear();
@@ -103,6 +105,11 @@ export class GivingWay<Address> {
     if (isProbe) this.#winners.add(mac);
     this.#watch(address, mac, now);
     return true;
+  }
+
+  /** Whether this node expects to give way to the MAC, so that a defence would only take the clients back for a moment. */
+  isWeakerThan(mac: Mac): boolean {
+    return this.#macs.has(mac) && !this.#reachesGateway;
   }
 
   /** The MAC that the address is left to. */
@@ -164,9 +171,13 @@ export class GivingWay<Address> {
       since: now,
       askAt: now + watchEveryMs,
       unanswered: 0,
+      isLossy: false,
     }));
     const [asked] = watch.addresses;
-    if (asked === address) watch.unanswered = 0;
+    if (asked === address) {
+      watch.isLossy ||= watch.unanswered > 1;
+      watch.unanswered = 0;
+    }
     this.forget(address);
     watch.addresses.add(address);
   }
@@ -176,7 +187,9 @@ export class GivingWay<Address> {
     // After a restart or a pause, the working node finds that the other one has its addresses.
     const mayContest = this.#reachesGateway && !this.#winners.has(mac) && now >= watch.since + contestAfterMs;
     watch.askAt = now + watchEveryMs;
-    if (first === undefined || watch.unanswered++ >= this.#unansweredMax) this.#endWatch(mac, "probe", now);
+    const delayMs = Math.max(this.#takeoverDelayMs, watch.isLossy ? heavyLossDelayMs : 0);
+    const isSilent = watch.unanswered++ >= unansweredMax + delayMs / watchEveryMs;
+    if (first === undefined || isSilent) this.#endWatch(mac, "probe", now);
     else if (mayContest) this.#endWatch(mac, "announce", now);
     else this.user.ask(first, now);
   }

@@ -85,6 +85,17 @@ test("with a failover delay of 5 s, an address returns 6 s after its rival's end
   expect(answered.size).toBe(1);
 });
 
+test("a rival that has lost a request gets 5 s more", () => {
+  const { answered, runUntil } = alone();
+  runUntil(1_000);
+  runUntil(1_300, false);
+  runUntil(2_000);
+  runUntil(7_500, false);
+  expect(answered.size).toBe(0);
+  runUntil(8_100, false);
+  expect(answered.size).toBe(1);
+});
+
 test("a node that has taken addresses back asks once a second, and gives all up when the rival answers again", () => {
   const { answered, runUntil } = alone({ count: 20 });
   runUntil(1_000);

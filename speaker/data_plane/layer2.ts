@@ -562,6 +562,7 @@ export class Layer2 implements Timed {
       const { entry, mac } = rival;
       if (!this.#isDisputed(entry) || !this.ports.has(port)) continue;
       this.#reports.conflict(entry, mac, port, "owned", now);
+      if (this.#givingWay.isWeakerThan(mac)) continue;
       // Two nodes dispute their addresses after one of them has announced them all, as MetalLB's speakers would both do.
       port.arrived(entry, now);
       if (!port.hasRoom("defence", 2, now)) {

@@ -76,6 +76,9 @@ if (isAll)
     test("a fault in a subnet without a gateway is found before the old node gets the load back", () =>
       expectPassed("--shape edge-nodes --load --seed 44"));
 
+    test("an isolated node does not take the load back from a node that loses its requests", () =>
+      expectPassed("--shape second-card --load --seed 20"));
+
     test("the load stays on one of two nodes when facts or heartbeats are lost", async () => {
       for (const seed of [11, 23, 92]) await expectPassed(`--shape two-nodes --load --seed ${seed}`);
     });
