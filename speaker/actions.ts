@@ -56,6 +56,7 @@ const handlers: {
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,
   "check-networks": toDataPlane,
+  "note-lost-syns": toDataPlane,
   "avoid-node": toDataPlane,
   "hold-resets": toDataPlane,
   "release-resets": toDataPlane,

@@ -95,6 +95,8 @@ export class CheckTable {
   revision = 0;
   /** The Services for which an attempt has ended. The reader clears the set. */
   readonly attempted = new Set<string>();
+  /** The number of attempts through this node in which some SYNs were lost, and others answered. */
+  lossyAttempts = 0;
   /** This node's index among all speakers, and their number. They give the node its time slot. */
   slot = { index: 0, count: 1 };
   readonly targets = new Set<CheckTarget>();
@@ -347,6 +349,7 @@ export class CheckTable {
     const wasPassing = isPassing(target);
     advance(target, found, now);
     this.#classify(target);
+    if (target.path === "node" && found.result === "lossy") this.lossyAttempts++;
     if (isPassing(target)) target.graceEndsAt = -Infinity;
     this.attempted.add(target.service);
     target.dueAt = Math.max(

@@ -46,12 +46,15 @@ export class Neighbour {
   /** Whether each request was answered, the oldest first. */
   readonly #outcomes: boolean[] = [];
   lostInARow = 0;
+  /** The number of answers in a row before the last request. */
+  #streak = 0;
   /** The value of `lostInARow` when another frame of this neighbour last arrived. */
   #heardAt = -Infinity;
 
   constructor(readonly isGateway: boolean) {}
 
   asked(): void {
+    this.#streak = this.answeredInARow;
     if (this.#outcomes.push(false) > remembered) this.#outcomes.shift();
     this.lostInARow++;
   }
@@ -66,6 +69,10 @@ export class Neighbour {
   /** Notes a frame from this neighbour's MAC address that is no answer. */
   heard(): void {
     this.#heardAt = this.lostInARow;
+  }
+
+  get answeredInARow(): number {
+    return this.#outcomes.at(-1) ? this.#streak + 1 : 0;
   }
 
   get isHeard(): boolean {
@@ -100,19 +107,20 @@ export class Neighbour {
   get isSteady(): boolean {
     return this.answers ? !this.hasLost(recent) : this.isSilent && !this.#outcomes.includes(true, -recent);
   }
-
-  get isFlawless(): boolean {
-    return this.#outcomes.length === remembered && !this.hasLost(remembered);
-  }
 }
 
-/** Judges a link when the last request has had time for its answer. */
+/**
+ * Judges a link when the last request has had time for its answer. `losesSyns` says that the card is busy, and that the delivery check has
+ * lately lost SYNs through this node. A stream that overflows a queue in bursts costs single packets only a few percent, which the requests
+ * alone would find too late.
+ */
 export function judgeLink(
   neighbours: readonly Neighbour[],
   before: LinkResult,
   traffic: Traffic,
+  losesSyns = false,
 ): LinkResult {
-  const link = linkResult(neighbours, before, traffic);
+  const link = linkResult(neighbours, before, traffic, losesSyns);
   const gateway = gatewayResult(neighbours, link);
   const hasStoppedLosing = link === "lossy" && !isLosing(neighbours.filter(({ hasAnswered }) => hasAnswered));
   return { link, gateway, ...(hasStoppedLosing && { hasStoppedLosing }) };
@@ -127,16 +135,21 @@ function linkResult(
   neighbours: readonly Neighbour[],
   before: NetworkResult,
   traffic: Traffic,
+  losesSyns: boolean,
 ): NetworkResult["link"] {
   const counted = before.link === "unreachable" ? silentAfter : countedRequests(neighbours, before, traffic);
   const answering = neighbours.filter((neighbour) => neighbour.answersAmong(counted) > 0);
   if (answering.length === 0)
     return neighbours.length > 0 && neighbours.every(({ isSilent }) => isSilent) ? "unreachable" : "untested";
   // A lossy link has lucky streaks, so it needs more evidence than another.
-  if (before.link === "lossy") return answering.some(({ isFlawless }) => isFlawless) ? "works" : "lossy";
+  const streak = losesSyns ? 2 * remembered : remembered;
+  if (before.link === "lossy")
+    return answering.some(({ answeredInARow }) => answeredInARow >= streak) ? "works" : "lossy";
   const gaps = answering.map((neighbour) => neighbour.gaps);
   const total = gaps.reduce((sum, each) => sum + each);
-  if (Math.min(...gaps) > 0 && total >= gapsOfLoss * gaps.length) return "lossy";
+  // One short outage causes a gap with each neighbour, and loses SYNs too.
+  const totalOfLoss = losesSyns ? gaps.length + 1 : gapsOfLoss * gaps.length;
+  if (Math.min(...gaps) > 0 && total >= totalOfLoss) return "lossy";
   return answering.some((neighbour) => !neighbour.hasLost(recent)) ? "works" : "doubtful";
 }
 

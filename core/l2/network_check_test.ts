@@ -98,3 +98,24 @@ test.each([
   const neighbours = streaks.map((streak) => neighbour(lossy + streak));
   expect(judgeLink(neighbours, { link: "lossy", gateway: "none" }).hasStoppedLosing).toBe(expected);
 });
+
+const withLostSyns = (histories: string[], link = "works") =>
+  judgeLink(
+    histories.map((history) => neighbour(history)),
+    { link, gateway: "none" },
+    "busy",
+    true,
+  ).link;
+
+test("while SYNs are lost, one gap more than an outage explains makes a link lossy", () => {
+  const [once, twice] = [`${good}-+++`, `${good}-+++-+`];
+  expect(linkOf([once, twice], "works", "busy")).toBe("doubtful");
+  expect(withLostSyns([once, twice])).toBe("lossy");
+  expect(withLostSyns([once, once])).toBe("doubtful");
+  expect(withLostSyns([good, `${twice}-+`])).toBe("works");
+});
+
+test("while SYNs are lost, a lossy link needs twice as many answers in a row", () => {
+  expect(withLostSyns([lossy + good], "lossy")).toBe("lossy");
+  expect(withLostSyns([lossy + good + good], "lossy")).toBe("works");
+});

@@ -142,6 +142,8 @@ export type DataPlaneAction =
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
   | { do: "check-networks"; plans: readonly NetworkPlan[] }
+  /** Tells the network check that the delivery check has lost some SYNs through this node. */
+  | { do: "note-lost-syns" }
   /** Adds a node to the nftables set of dead nodes, renews it there, or removes it. */
   | { do: "avoid-node"; node: string; isAvoided: boolean }
   /** Begins or renews the worker's hold on TCP resets. */

@@ -151,6 +151,7 @@ const handlers: {
   "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
   "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),
   "check-networks": ({ plans }) => networks.call((driver) => driver.setPlans(plans)),
+  "note-lost-syns": (_, now) => networks.call((driver) => driver.noteLostSyns(now)),
   "avoid-node": ({ node, isAvoided }, now) => deadNodes.call((signals) => signals.set(node, isAvoided, now)),
   "hold-resets": (_, now) => resetHold.call((hold) => hold.renew(now)),
   "release-resets": ({ changes }, now) => resetHold.call((hold) => hold.release(changes, now)),

@@ -116,6 +116,7 @@ class Delivery {
   #nodeFacts: readonly NodeFacts[] = [];
   #standInChecks: ProvidedValues["standInChecks"] = [];
   #answeredChecks = 0;
+  #lossyAttempts = 0;
   #updatedAt: SteadyMs = -Infinity;
   #sampledAt: SteadyMs = -Infinity;
   #sampleAt: SteadyMs = -Infinity;
@@ -194,6 +195,9 @@ class Delivery {
       );
     }
     table.attempted.clear();
+    // The network check then asks more often. That pays only where quiet addresses can leave a lossy card.
+    if (table.lossyAttempts > this.#lossyAttempts && !view.sparesConnections) yield { do: "note-lost-syns" };
+    this.#lossyAttempts = table.lossyAttempts;
     if (table.revision !== this.#publishedRevision || this.#publishAt <= now)
       yield* this.#publishFailures(view);
     this.startDelayMs = view.phase === "checking" && this.#isChecking() ? firstCheckMaxMs : undefined;

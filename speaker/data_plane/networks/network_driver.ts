@@ -23,6 +23,8 @@ const doubtEveryMs = 250;
 const lossyEveryMs = 400;
 /** For the same reason, a card in doubt waits this long after an answer. A longer time would find a loss of 30% too late. */
 const answeredEveryMs = 300;
+/** A lost SYN of the delivery check counts for this long. A lossy card needs longer to prove that it works again. */
+const lostSynCountsMs = 30_000;
 /** How often the default gateways are read. They are also read as soon as one falls silent, because it may have been replaced. */
 const routesEveryMs = 60_000;
 /** How often the cards' counters are read. That takes longer with many interfaces, and matters only after a loss. */
@@ -36,6 +38,7 @@ export class NetworkDriver implements WorkerFeature {
   readonly #loads = new CardLoads();
   #routes: readonly DefaultRoute[] = [];
   #routesDueAt: SteadyMs = -Infinity;
+  #synLostAt: SteadyMs = -Infinity;
   #isChanged = false;
   #dueAt: SteadyMs = Infinity;
   /** At rest, the check wakes nobody, and uses the turns of the heartbeats. */
@@ -57,6 +60,10 @@ export class NetworkDriver implements WorkerFeature {
     this.#links = usable;
     this.#routesDueAt = -Infinity;
     this.#isChanged = true;
+  }
+
+  noteLostSyns(now: SteadyMs): void {
+    this.#synLostAt = now;
   }
 
   nextDeadline(): SteadyMs {
@@ -103,7 +110,7 @@ export class NetworkDriver implements WorkerFeature {
     const before = check.result;
     if (now >= this.#loads.readAt + (check.isSteady ? loadEveryMs.steady : loadEveryMs.inDoubt))
       this.#loads.update(cardCounters(), now);
-    check.step(this.#loads, now);
+    check.step(this.#loads, now < this.#synLostAt + lostSynCountsMs, now);
     const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
     const leastMs = check.result.link === "lossy" ? lossyEveryMs : check.wasAnswered ? answeredEveryMs : 0;

@@ -110,7 +110,7 @@ export class SubnetCheck {
   }
 
   /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
-  step(loads: CardLoads, now: SteadyMs): void {
+  step(loads: CardLoads, hasLostSyns: boolean, now: SteadyMs): void {
     const load = this.#loadOf(loads);
     this.wasAnswered = false;
     for (const card of this.#cards) this.#read(card);
@@ -121,9 +121,10 @@ export class SubnetCheck {
     for (const { neighbour, frames } of targets)
       if (frames?.hasHeard(load !== undefined && neighbour.lostInARow > 0)) neighbour.heard();
     const traffic = isMuchHigher(rateOf(load), this.#rateAtAnswer) ? "risen" : load ? "busy" : "quiet";
-    const result = judgeLink(neighbours, this.result, traffic);
+    const losesSyns = hasLostSyns && load !== undefined;
+    const result = judgeLink(neighbours, this.result, traffic, losesSyns);
     this.result = { ...result, load, ...(result.link === "lossy" && this.#stateOfCard(loads)) };
-    const isLosing = result.link === "lossy" || result.link === "doubtful";
+    const isLosing = losesSyns || result.link === "lossy" || result.link === "doubtful";
     this.isSteady = !this.plan.staysInDoubt && !isLosing && neighbours.every(({ isSteady }) => isSteady);
     const isSpared = ({ neighbour, askedAt }: Target): boolean =>
       this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
