@@ -10,9 +10,10 @@ import type { DataPlaneEvent, SelfCheckFault } from "#core/speaker/mod.ts";
 import type { Supervised } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { resetSignals } from "#core/traffic/mod.ts";
-import { neighbourMacs, signalToRules } from "#io/mod.ts";
+import { signalToRules } from "#io/mod.ts";
 import type { BfdSessions } from "./bfd/sessions.ts";
 import { DeadNodeSignals } from "./dead_node_signals.ts";
+import { ArpTable } from "./delivery/arp_table.ts";
 import { DeliveryDriver } from "./delivery/delivery_driver.ts";
 import { StandInDriver } from "./delivery/stand_in_driver.ts";
 import { TestAnswers } from "./delivery/test_answers.ts";
@@ -109,6 +110,7 @@ function selfCheck({
  */
 function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<DeliveryDriver> {
   const { clock, ring, budgets, facts, problems, report, socketsChanged } = essentials;
+  const arpTable = new ArpTable();
   return {
     name: "delivery-check",
     create: (scope) =>
@@ -120,7 +122,10 @@ function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<Delivery
         socketsChanged: scope.essential(socketsChanged),
         now: () => clock.steady(),
         macOf: (node, address) =>
-          neighbourMacs().get(ipv4AddressNear(address, networksOf(node, ring)) ?? ring.addressOf(node) ?? ""),
+          arpTable.macOf(
+            ipv4AddressNear(address, networksOf(node, ring)) ?? ring.addressOf(node) ?? "",
+            clock.steady(),
+          ),
       }),
     whenStopped: (now) =>
       facts.set({ isCheckStopped: true, failsCheck: undefined, failingAddresses: [] }, now),
