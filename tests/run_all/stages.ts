@@ -27,7 +27,7 @@ const firstFiles = [
   ...["first_address", "traffic", "delivery", "defaults", "api_address", "tasks"],
   ...["address_tasks", "bgp_tasks", "leaving", "incidents"],
   // With the recommended profile.
-  ...["counters", "terminal", "egress", "return_path", "all_nodes", "service_spec"],
+  ...["counters", "terminal", "egress", "return_path", "network_tasks", "all_nodes", "service_spec"],
   ...["chaos", "rollout", "controllers", "reboots", "faults"],
 ].map((name) => `tests/cluster/${name}_test.ts`);
 
