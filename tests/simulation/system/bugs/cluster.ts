@@ -60,6 +60,7 @@ export const workload: readonly (readonly Action[])[] = [
     { fault: "no-delivery", node: "node2", forMs: 4_000 },
     { fault: "other-balancer", service: "git", isAppended: true, forMs: 0 },
   ),
+  atOnce({ fault: "answers-through", service: "web", nodes, refused: 0.5, forMs: 8_000 }),
   atOnce({ fault: "unplug", node: "node3", forMs: 1_500 }),
   atOnce(
     { fault: "reboot", node: "node3", forMs: 7_000 },
