@@ -24,10 +24,7 @@ export class LineProcess {
   }
 
   async ask(question: unknown): Promise<unknown> {
-    if (this.#child.exitCode === null) {
-      this.#child.stdin.write(`${JSON.stringify(question)}\n`);
-      await this.#child.stdin.flush();
-    }
+    if (this.#child.exitCode === null) await this.#send(question);
     const { value, done } = await this.#lines.next();
     if (!done) return JSON.parse(value);
     const code = await this.#child.exited;
@@ -36,6 +33,16 @@ export class LineProcess {
     throw new HelperFailed(
       `${this.#script} ended with exit code ${code} at ${asked}:\n${this.#child.lastWords()}`,
     );
+  }
+
+  /** A script that has just ended closes the pipe before its exit code is known. {@link ask} then reports its last words. */
+  async #send(question: unknown): Promise<void> {
+    try {
+      await this.#child.stdin.write(`${JSON.stringify(question)}\n`);
+      await this.#child.stdin.flush();
+    } catch (error) {
+      if (error.code !== "EPIPE") throw error;
+    }
   }
 
   async end(): Promise<void> {
