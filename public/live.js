@@ -12,6 +12,8 @@ let isStreaming = false;
 let trouble;
 let contactAt = Date.now();
 let isRetrying = false;
+/** The login ends before the logout is answered. A reload would then cancel the logout's navigation. */
+let isLoggingOut = false;
 /** The IDs of the regions whose last refresh has failed. */
 const failing = new Set();
 /** Changes that arrived while the tab was hidden. */
@@ -45,6 +47,7 @@ addEventListener("beforeunload", (event) => hasInput() && event.preventDefault()
 
 /** The login page leads back here. If that would lose input, the banner asks for the new token instead. */
 function endLogin(mustStay = hasInput()) {
+  if (isLoggingOut) return;
   if (!mustStay && trouble !== "expired") return location.reload();
   trouble = "expired";
   showLive();
@@ -146,6 +149,7 @@ function requestFailed(ctx) {
 
 document.addEventListener("submit", async (event) => {
   const { target: form, submitter } = event;
+  isLoggingOut = form.matches('[action$="/logout"]') && !hasInput();
   if (!form.closest("#expired")) return;
   event.preventDefault();
   const answer = await sendQuietly(form, submitter, "follow").catch(() => notice("away"));

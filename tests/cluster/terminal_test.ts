@@ -3,7 +3,7 @@
 import { expect, test } from "bun:test";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { isAll } from "../run_all/runs.ts";
-import { ask, until, untilSaid } from "./harness/client.ts";
+import { ask, until, untilAnswered, untilSaid } from "./harness/client.ts";
 import { dropFrames, healSwitch } from "./harness/injections.ts";
 import { drain, endDrain, metallb, routerPeers, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
@@ -44,7 +44,7 @@ const moves = async (service: string): Promise<string[]> => {
 
 onCluster("the terminal", { rights: "profile", objects }, () => {
   test("says where a Service is and why it has moved, after a drain, a failover and the loss of the controllers", async () => {
-    await ask(address, 10);
+    await untilAnswered(address);
     await untilOn(home);
     await untilSaid("get services gate", new RegExp(`${routed} +routed +bgp +${nodes.join()}`));
     // The wide list is evaluated by the command itself, and the usual one by the leader.

@@ -117,6 +117,26 @@ describe.skipIf(lacking !== undefined)(`behind a proxy${lacking ? ` (skipped: ${
     expect((await browser.context.cookies()).filter(({ name }) => name.includes("session"))).toEqual([]);
   });
 
+  test("a logout whose answer is late is not interrupted by the page, which sees that its login has ended", async () => {
+    const [port] = freePorts();
+    const base = `http://127.0.0.1:${port}`;
+    await startController(port);
+    const page = await browser.context.newPage();
+    await page.goto(`${base}/services`);
+    await page.getByLabel("Kubernetes bearer token").fill(longToken);
+    await page.getByRole("button", { name: "Log in" }).click();
+    await page.locator("#stream[data-tone=good]").waitFor();
+    await page.route(`${base}/logout`, async (route) => {
+      const response = await route.fetch({ maxRedirects: 0 });
+      await cluster.service(`web-${++services}`);
+      await Bun.sleep(1_000);
+      await route.fulfill({ response });
+    });
+    await press(page, 'form[action$="/logout"] button');
+    await page.getByLabel("Kubernetes bearer token").waitFor();
+    expect(page.url()).toBe(`${base}/login`);
+  });
+
   test("one user's failed logins through nginx do not lock out another", async () => {
     const [front, back] = freePorts();
     await startController(back);
