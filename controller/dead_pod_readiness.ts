@@ -203,8 +203,6 @@ export class DeadPodReadiness {
       else if (pods > 0) log.info("took the marks off the Pods of a node that is back", { node, pods });
       if (error && failures++ === 0)
         log.warn("cannot take a mark off; the kubelet will", { node, error: String(error) });
-      // The admission policy of an earlier release refuses this write.
-      if (hasCode(error, 422)) return;
     }
   }
 

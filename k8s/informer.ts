@@ -21,7 +21,7 @@ export interface InformerOptions<T> extends ListOptions {
   /** Lists start only after this has resolved. */
   after?: Promise<unknown>;
   /**
-   * Roles of earlier releases lack the right, and the start must not wait for it. A refusal of the first list therefore comes at
+   * MetalLB's roles lack the right, and the start must not wait for it. A refusal of the first list therefore comes at
    * once. Later refusals are retried and reported as usual.
    */
   startsWithoutPermission?: boolean;

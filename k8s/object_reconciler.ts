@@ -78,7 +78,7 @@ export interface ReconcilerOptions {
   /** How a status is written: as a merge patch, or by server-side apply. */
   readonly patchType?: "merge" | "apply";
   readonly fieldManager?: string;
-  /** Roles of earlier releases lack the right. Until a write succeeds, a refusal is not logged and is retried rarely. */
+  /** MetalLB's roles lack the right. Until a write succeeds, a refusal is not logged and is retried rarely. */
   readonly mayLackPermission?: boolean;
   /** Gets the error while failed writes keep an object from its wanted state, and otherwise undefined. */
   readonly onOutdated?: (error: unknown) => void;

@@ -128,7 +128,7 @@ export interface ListOptions {
   fieldSelector?: string;
   /** From the API server's cache, which is as fresh as a watch. Otherwise a selector may make it read the whole kind from etcd. */
   isCached?: boolean;
-  /** Roles of earlier releases lack the right. A refusal comes at once, and is not reported as a problem. */
+  /** MetalLB's roles lack the right. A refusal comes at once, and is not reported as a problem. */
   mayLackPermission?: boolean;
 }
 

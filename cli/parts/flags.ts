@@ -11,7 +11,7 @@ export class PartCommand extends Command {
   }
 
   override parseOptions(args: string[]): ParseOptionsResult {
-    // A container's `command` names the part. Patches for earlier releases name it again, in `args`.
+    // A container's `command` names the part. A patch that replaces `args` often names it again.
     const flags = args[0] === this.name() ? args.slice(1) : args;
     // Go also takes `-name` for `--name`.
     const isLong = (word: string): boolean =>

@@ -318,7 +318,7 @@ describe("a Deployment and a DaemonSet of MetalLB 0.16", () => {
 
 describe.each(["controller", "speaker"] as const)("a patch that replaces the %s's args", (part) => {
   test.each([
-    ["names the part again, as in earlier releases", [part, "--lb-class=a"]],
+    ["names the part again", [part, "--lb-class=a"]],
     ["has one dash, as Go allows", ["-lb-class=a"]],
     ["has one dash and the value apart", ["-lb-class", "a"]],
   ])("%s", (_, args) => expect(start(part, args).options.loadBalancerClass).toBe("a"));

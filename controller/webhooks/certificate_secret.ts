@@ -49,7 +49,7 @@ export class CertificateSecret {
    */
   async ensure(mayMake: () => boolean): Promise<WebhookCertificate | undefined> {
     for (let attempt = 1; ; attempt++) {
-      // The Role of an older release does not allow the watch, and after a conflict the watched copy is out of date.
+      // A Role that the admin maintains may forbid the watch, and after a conflict the watched copy is out of date.
       const isWatchCurrent = this.#watched.connected && attempt === 1;
       const [watched] = this.#watched.values();
       const stored = isWatchCurrent ? watched : await readSecret(this.context, this.secretName);

@@ -40,11 +40,6 @@ interface Hooks {
 const checkMs = 60_000;
 /** A standby without a certificate checks this often whether the leader has created one. */
 const standbyCheckMs = 1_000;
-/**
- * A standby becomes ready without a certificate after this time. A leader of an older release does not notice that the Secret was
- * deleted, and a rolling update replaces that leader only when the standby is ready.
- */
-const standbyWaitMs = 45_000;
 /** A review contains an object twice, a conversion a list of them. */
 const requestBytesMax = 16 * 1024 * 1024;
 
@@ -98,14 +93,12 @@ export class WebhookServer {
     const { certificateDirectory } = this.options;
     const next =
       certificateDirectory === undefined ? this.#own(context) : certificateFolder(certificateDirectory);
-    const startedAt = clock.steady();
     for (let failures = 0; !signal.aborted; ) {
       this.#again = new AbortController();
       const pause = AbortSignal.any([signal, this.#again.signal]);
       try {
         const certificate = await next();
         if (certificate && !signal.aborted) await this.#show(certificate);
-        if (!certificate && clock.steady() - startedAt >= standbyWaitMs) this.stopWaiting();
         failures = 0;
         await sleep(clock, certificate ? checkMs : standbyCheckMs, pause);
       } catch (error) {

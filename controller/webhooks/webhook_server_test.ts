@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from "bun:test";
 import { X509Certificate } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import { KubeError, resources } from "#k8s/mod.ts";
-import { keptLog, ManualClock, MemoryApi, settle } from "#k8s/testing/mod.ts";
+import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
 import { WebhookServer } from "./webhook_server.ts";
 
@@ -55,7 +55,7 @@ test("the leader replaces a deleted certificate after 15 s, and the standby serv
 });
 
 test("a leader that may not watch the Secret replaces it within a minute", async () => {
-  api.list = () => Promise.reject(new KubeError(403, "Forbidden", "the Role is of an older release"));
+  api.list = () => Promise.reject(new KubeError(403, "Forbidden", "the Role lacks the verb"));
   const { clock, nextCertificate } = startReplica("leader");
   const first = await nextCertificate();
   await api.remove(resources.secrets, secretName, namespace);
@@ -74,13 +74,4 @@ test("the leader replaces a certificate that it created while its clock was ahea
 test("a standby whose clock is behind serves the leader's certificate", async () => {
   const ofLeader = await startReplica("leader").nextCertificate();
   expect(await startReplica("standby", today - dayMs).nextCertificate()).toBe(ofLeader);
-});
-
-test("a standby becomes ready although the leader never creates a certificate", async () => {
-  const { server, clock } = startReplica("standby");
-  await settle();
-  expect(server.isSettled).toBe(false);
-  await clock.advance(45_000);
-  expect(server.isSettled).toBe(true);
-  expect(api.writes).toEqual([]);
 });

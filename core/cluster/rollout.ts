@@ -91,7 +91,7 @@ export interface MissingSession {
   readonly waitedMs: number;
 }
 
-/** How long the controller gets to write its first list. With the CRDs or roles of an older release it never can. */
+/** How long the controller gets to write its first list. With MetalLB's CRDs or roles it never can. */
 const firstListWithinMs = 60_000;
 /** How long a speaker waits for a router that no other node uses, before the update may try the next node. */
 const ownRouterWaitMs = 10 * 60_000;

@@ -38,7 +38,7 @@ const verbs: Readonly<Record<string, string>> = { POST: "create", PUT: "update" 
 const denialsMax = 256;
 
 /**
- * For the `Ready` condition, the published reports of speakers, and the record of incidents. The roles of MetalLB and of earlier releases lack
+ * For the `Ready` condition, the published reports of speakers, and the record of incidents. MetalLB's roles lack
  * them, and everything else works.
  */
 const optional: ReadonlySet<string> = new Set([

@@ -356,7 +356,7 @@ export class LeaseElector {
   }
 
   /**
-   * The roles of older releases do not include Leases. A single replica may lead without one, because no other replica
+   * MetalLB's roles do not include Leases. A single replica may lead without one, because no other replica
    * writes. Two may not, because they cannot agree on a leader. A replica that has once seen a Lease with a holder
    * knows that there is an election.
    */

@@ -1,7 +1,7 @@
 /**
  * A speaker's state has a few rows for each address, and a change concerns few of them. So a reader may name the last
- * answer that it got in {@link baseHeader}, and then gets only the rows that differ. Older speakers ignore the header and
- * older readers do not send it: both cases lead to the whole state.
+ * answer that it got in {@link baseHeader}, and then gets only the rows that differ. Without the header, or
+ * with an answer that the speaker no longer knows, it gets the whole state.
  */
 import * as v from "valibot";
 import {

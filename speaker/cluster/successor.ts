@@ -62,7 +62,7 @@ async function askApiServer(
   const [pods, nodes, daemonSets] = await Promise.all([
     client.list(resources.pods, { ...common, namespace, fieldSelector: `metadata.name=${podName}` }),
     client.list(resources.nodes, { ...common, fieldSelector: `metadata.name=${options.nodeName}` }),
-    // The Roles of MetalLB and of earlier releases lack this permission, and a rollback restores them first.
+    // MetalLB's Role lacks this permission, and a rollback to MetalLB restores that Role first.
     client.list(resources.daemonSets, { ...common, namespace }).catch(() => undefined),
   ]);
   const [pod] = pods.items;

@@ -117,7 +117,7 @@ test("if a write fails after the dry runs, the page says what exists", async () 
   }
 });
 
-describe("speakers of an older release, which refuse a scan", () => {
+describe("speakers that refuse a scan", () => {
   /** Each answer is that of one speaker, on an address of loopback. */
   async function suggestion(...answers: [status: number, body: object][]) {
     const cluster = new MadeUpCluster();
@@ -145,7 +145,7 @@ describe("speakers of an older release, which refuse a scan", () => {
     expect([range, checkedBy]).toEqual(["192.0.2.240-192.0.2.250", undefined]);
   });
 
-  test("are passed over for a newer one", async () => {
+  test("are passed over for another one", async () => {
     const { range, checkedBy } = await suggestion(refusal, [200, { used: ["192.0.2.250"] }]);
     expect([range, checkedBy]).toEqual(["192.0.2.239-192.0.2.249", expect.stringMatching(/\.2$/)]);
   });

@@ -272,11 +272,15 @@ export const alertCases: readonly AlertCase[] = [
   {
     alert: "MetalLBSpeakerMissing",
     at: "10m",
-    firing: { 'metallb_controller_speakers{answers="false"}': "1x20" },
+    firing: {
+      'metallb_controller_speakers{answers="false"}': "1x20",
+      metallb_controller_speakers_switched_off: "0x20",
+    },
     labels: {},
     quiet: {
       'metallb_controller_speakers{answers="false"}': "0x20",
       'metallb_controller_speakers{answers="true"}': "3x20",
+      metallb_controller_speakers_switched_off: "0x20",
     },
   },
   {

@@ -301,8 +301,7 @@ const health: readonly Alert[] = [
   {
     name: "MetalLBSpeakerMissing",
     severity: "warning",
-    // Older controllers lack the second metric.
-    expr: 'max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0',
+    expr: 'max(metallb_controller_speakers{answers="false"}) - max(metallb_controller_speakers_switched_off) > 0',
     for: "5m",
     summary: "The controller cannot reach {{ $value }} speakers",
     description: "The command names their nodes.",

@@ -294,7 +294,7 @@ spec:
         {{- if and .moreAlerts.enabled (not (has "MetalLBSpeakerMissing" .moreAlerts.except)) }}
         - alert: MetalLBSpeakerMissing
           expr: >-
-            max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0
+            max(metallb_controller_speakers{answers="false"}) - max(metallb_controller_speakers_switched_off) > 0
           for: 5m
           labels:
             severity: warning

@@ -3383,8 +3383,8 @@ spec:
           --namespace metallb-system'
         runbook_url: docs/problems.md#speaker.silent
         summary: The controller cannot reach {{ $value }} speakers
-      expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off)
-        or vector(0)) > 0
+      expr: max(metallb_controller_speakers{answers="false"}) - max(metallb_controller_speakers_switched_off)
+        > 0
       for: 5m
       labels:
         severity: warning

@@ -218,7 +218,7 @@ groups:
           description: "컨트롤러가 실행 중이 아니면 새 서비스가 주소를 받지 못합니다. 실행 중이라면 Prometheus의 대상 설정을 확인하세요. 풀에 관한 알림도 울리지 않습니다. 먼저 실행할 명령: kubectl get pods -n metallb-system -l app=metallb -o wide"
           runbook_url: docs/ko/troubleshooting.md
       - alert: MetalLBSpeakerMissing
-        expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0
+        expr: max(metallb_controller_speakers{answers="false"}) - max(metallb_controller_speakers_switched_off) > 0
         for: 5m
         labels:
           severity: warning

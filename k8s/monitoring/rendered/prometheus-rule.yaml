@@ -226,7 +226,7 @@ spec:
             description: "If no controller runs, new Services get no address. If one runs, check how Prometheus finds it. Alerts about pools cannot fire. Run this first: kubectl get pods -n metallb-system -l app=metallb -o wide"
             runbook_url: docs/troubleshooting.md
         - alert: MetalLBSpeakerMissing
-          expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0
+          expr: max(metallb_controller_speakers{answers="false"}) - max(metallb_controller_speakers_switched_off) > 0
           for: 5m
           labels:
             severity: warning
