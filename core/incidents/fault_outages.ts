@@ -36,7 +36,7 @@ export function servicesOnlyOn(state: ClusterState, node: string, since: WallMs)
   });
 }
 
-/** One outage for each Service whose traffic had to leave the faulty node. A node whose speaker alone was gone still delivers. */
+/** One outage for each Service whose traffic entered through the faulty node. A node whose speaker alone was gone still delivers. */
 export function failoverOutages(state: ClusterState, fault: Fault, now: WallMs): Outage[] {
   if (fault.kind === "split" || fault.kind === "speaker") return [];
   const node = nodeOf(fault);
@@ -97,7 +97,21 @@ function takeovers(state: ClusterState, fault: Fault, now: WallMs): Failover[] {
       isPartial: true,
     }),
   );
-  return [...atLayer2, ...overBgp];
+  const outlasted = { ...common, code: "failover.waited", why: undefined, endedAt };
+  return [...atLayer2, ...overBgp, { ...outlasted, services: servicesThatStayed(state, fault) }];
+}
+
+/** The layer 2 Services that a node has kept, because it has returned within the failover delay. */
+function servicesThatStayed({ speakers }: ClusterState, fault: Fault): string[] {
+  const {
+    announcements = [],
+    takeover,
+    clockOffsetMs = 0,
+  } = speakers.announcers.stateOf(nodeOf(fault)) ?? {};
+  if (fault.moved || fault.endedAt - fault.startedAt > (takeover?.delayMs ?? 0) + heartbeatMs) return [];
+  return announcements.flatMap(({ since, services }) =>
+    since + clockOffsetMs < fault.startedAt ? services : [],
+  );
 }
 
 function holdersOf({ groups }: ClusterState, addresses: readonly string[]): string[] {

@@ -8,8 +8,8 @@
  * The method. Every frame is counted. Those on which a failover depends are sent at once. Any other waits until the frames of the
  * last second are below the ceiling of its kind. A low ceiling leaves room for more urgent frames, so no queue is needed.
  *
- * An example. The checks have sent 3 frames, and the node takes 6 addresses over. Their 6 first frames go out at once, and so do 3 of
- * their second frames, which makes 12. The other 3 follow when the checks' frames are a second old, and the repetitions come later.
+ * An example. The checks have sent 3 frames, and the node takes 6 addresses over. Their 6 first frames go out at once, and so do 2 of
+ * their second frames, which makes 11. The other 4 follow when the checks' frames are a second old, and the repetitions come later.
  *
  * MetalLB sends two frames for each address that arrives on a node, so it exceeds the limit with eight addresses. Such a port cannot
  * have the limit, and the budget is suspended for as long as those addresses need.
@@ -23,15 +23,15 @@ const windowMs = 1_050;
 
 /**
  * The number of frames in the window up to which each kind may be sent. The rest of the limit is for frames that come unforeseen: the
- * requests of the network check, and the kernel's answers to those of other nodes.
+ * requests of the network check, and the kernel's answers to those of other nodes. Two nodes that ask can cause four answers in one second.
  */
 const ceilings = {
   /** Answers another node's delivery check. An answer cannot wait, so it is left out. The check then has no result, and is repeated. */
-  checkAnswer: 12,
+  checkAnswer: 11,
   /** Takes the clients back from another host that has announced this node's address. */
-  defence: 12,
+  defence: 11,
   /** Tells the network or the gateway of an address that has just arrived, or lets the delivery check have a result. */
-  announcement: 12,
+  announcement: 11,
   /** Asks whether a host has an address. */
   question: 10,
   /** Repeats an earlier frame. It leaves room for the first frames of a failover of seven addresses. */

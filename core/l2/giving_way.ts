@@ -184,6 +184,7 @@ export class GivingWay<Address> {
 
   #check(mac: Mac, watch: Watch<Address>, now: SteadyMs): void {
     const [first] = watch.addresses;
+    if (first !== undefined && !this.user.mayAsk(first, now)) return;
     // After a restart or a pause, the working node finds that the other one has its addresses.
     const mayContest = this.#reachesGateway && !this.#winners.has(mac) && now >= watch.since + contestAfterMs;
     watch.askAt = now + watchEveryMs;

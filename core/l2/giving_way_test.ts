@@ -10,13 +10,14 @@ function alone({
   ownMac = macs.low,
   answering = macs.rival,
   takeoverDelayMs = 0,
+  mayAsk = () => true,
 } = {}) {
   const asked: number[] = [];
   const answered = new Set(Array.from({ length: count }, (_, index) => index));
   const take = (address: number) => void answered.add(address);
   const node = new GivingWay<number>({
     ask: (address) => asked.push(address),
-    mayAsk: () => true,
+    mayAsk,
     probe: take,
     announce: take,
   });
@@ -82,6 +83,17 @@ test("with a failover delay of 5 s, an address returns 6 s after its rival's end
   runUntil(6_500, false);
   expect(answered.size).toBe(0);
   runUntil(7_100, false);
+  expect(answered.size).toBe(1);
+});
+
+test("a rival is not asked while the ARP budget has no room, and does not count as silent", () => {
+  let hasRoom = true;
+  const { answered, runUntil } = alone({ mayAsk: () => hasRoom });
+  runUntil(1_000);
+  hasRoom = false;
+  expect([runUntil(3_000, false), answered.size]).toEqual([0, 0]);
+  hasRoom = true;
+  runUntil(4_100, false);
   expect(answered.size).toBe(1);
 });
 

@@ -271,6 +271,11 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
  */
 export function generalOutageCause(code: string): OutageCause {
   if (code === "all-off") return { en: "no node was running", ko: "실행 중인 노드가 없었기 때문입니다" };
+  if (code === "failover.waited")
+    return {
+      en: "the announcing node was unreachable, for less than the failover delay",
+      ko: "광고하는 노드에 장애 조치 지연보다 짧은 시간 동안 연결할 수 없었기 때문입니다",
+    };
   if (code.startsWith("failover"))
     return {
       en: "a failover to another node took that long",

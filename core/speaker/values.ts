@@ -93,6 +93,8 @@ export interface ProvidedValues {
   readonly speakerReturns: number;
   /** The nodes that reply to no TCP connection attempt. */
   readonly deadNodes: ReadonlySet<string>;
+  /** The nodes that reply to nothing while the ring still waits, as during the failover delay, each with the start of its silence. */
+  readonly silentNodes: ReadonlyMap<string, SteadyMs>;
   /** False while a speaker that has just started is still asking the nodes. */
   readonly areDeadNodesKnown: boolean;
   /** The nodes that new connections avoid: the dead ones, and those that have not answered since the ring lost their speaker. */

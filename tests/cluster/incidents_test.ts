@@ -106,13 +106,14 @@ async function play(name: string, kind: string) {
   expect(
     outages.map(({ service }) => service),
     told,
-  ).toEqual(kind === "split" ? [] : ["default/db", "default/game"]);
+  ).toEqual(kind === "split" ? [] : ["default/db", "default/game", "default/shop"]);
   for (const [at, { startedAt, startWithinMs, endedAt, endWithinMs }] of outages.entries()) {
-    // The client knows only when a lost request began.
+    // The client knows only when a lost request began. The return of shop's address breaks the requests that are under way.
+    const last = at === 2 ? spansOf(lost[at])[0].endedAt : Math.max(...lost[at]);
     expect(Math.abs(startedAt - Math.min(...lost[at])), told).toBeLessThan(
       startWithinMs + requests.patienceMs,
     );
-    expect(Math.abs(endedAt - Math.max(...lost[at])), told).toBeLessThan(endWithinMs + requests.patienceMs);
+    expect(Math.abs(endedAt - last), told).toBeLessThan(endWithinMs + requests.patienceMs);
   }
   return incident;
 }

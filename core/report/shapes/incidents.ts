@@ -39,7 +39,7 @@ export const outageSchema = about(
     ),
     endWithinMs: v.optional(about("How exact the end is", durationMs)),
     code: about(
-      "The problem that caused it; see docs/problems.md. Or `all-off`, `failover` or `failover.unconfirmed`",
+      "The problem that caused it; see docs/problems.md. Or `all-off`, `failover`, `failover.unconfirmed` or `failover.waited`",
       text,
     ),
     why: v.optional(reasonSchema),

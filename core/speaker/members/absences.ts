@@ -1,6 +1,8 @@
 /*
  * The speaker's part that remembers when other speakers or their nodes were gone, and reports these absences. The controller
  * builds its incidents from them, even for a time in which it was down itself.
+ *
+ * A node that returns within the failover delay is never declared dead, but its clients have failed. Its silence is an absence too.
  */
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { type Moment, momentAt, waitingDelayMs } from "#core/time/mod.ts";
@@ -19,8 +21,8 @@ interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
 }
 
 const inputs = {
-  needs: ["members", "deadNodes", "isIsolated"],
-  consults: ["reported"],
+  needs: ["members", "deadNodes", "silentNodes", "isIsolated"],
+  consults: ["reported", "takeoverDelayMs", "lossyNetworks"],
 } as const satisfies Inputs;
 type AbsencesView = ViewOf<typeof inputs>;
 
@@ -54,13 +56,22 @@ class Absences {
     };
   }
 
-  decide({ members, reported, deadNodes, isIsolated, settings, now }: AbsencesView): void {
+  decide(view: AbsencesView): void {
+    const { members, reported, deadNodes, isIsolated, settings, now } = view;
     const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : settings.takeoverDelayMs;
+    // Without a delay, the ring's verdict comes first. A node that loses packets itself may just have lost the answers.
+    const recordsSilence = view.takeoverDelayMs > 0 && view.lossyNetworks.length === 0;
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const node of this.#booting)
       if (!members.get(node) && !reported.last(node)) this.#booting.delete(node);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
       const open = this.#open.get(node);
+      const silentSince = view.silentNodes.get(node);
+      if (silentSince !== undefined) {
+        const started = momentAt(now.wallMs - (now.steadyMs - silentSince), now);
+        if (!open && recordsSilence) this.#open.set(node, { node, started, isNodeDead: true });
+        continue;
+      }
       const isNodeDead = (state !== "alive" && deadNodes.has(node)) || undefined;
       if (isNodeDead) this.#booting.add(node);
       if (state === "alive") this.#booting.delete(node);

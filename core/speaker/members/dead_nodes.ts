@@ -39,6 +39,8 @@ interface ProbedNode {
   probes: number;
   silentSince: SteadyMs;
   hasAnswered: boolean;
+  /** Whether it has left the probes unanswered for long enough to be dead, if its speaker were gone. */
+  isSilent?: boolean;
   isDead: boolean;
 }
 
@@ -51,7 +53,12 @@ type DeadNodesView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "dead-nodes". core/speaker/part.ts explains parts and their inputs. */
 export const deadNodesPart = optionalPart({
   inputs,
-  provides: { deadNodes: new Set(), avoidedNodes: new Set(), areDeadNodesKnown: true },
+  provides: {
+    deadNodes: new Set(),
+    avoidedNodes: new Set(),
+    silentNodes: new Map(),
+    areDeadNodesKnown: true,
+  },
   from: "joining",
   create: () => new DeadNodes(),
 });
@@ -72,9 +79,11 @@ class DeadNodes {
     "node-answered": (event, view) => this.#answered(event, view),
   };
 
-  results(): Pick<ProvidedValues, "deadNodes" | "avoidedNodes" | "areDeadNodesKnown"> {
+  results(): Pick<ProvidedValues, "deadNodes" | "avoidedNodes" | "silentNodes" | "areDeadNodesKnown"> {
     const isKnown = ({ absence, hasAnswered, isDead }: ProbedNode) => !absence || isDead || hasAnswered;
+    const silent = this.#asked.entries().filter(([, { absence, isSilent }]) => !absence && isSilent);
     return {
+      silentNodes: new Map(silent.map(([node, { silentSince }]) => [node, silentSince])),
       deadNodes: new Set(this.#asked.keys().filter((node) => this.#asked.get(node)?.isDead)),
       avoidedNodes: new Set(this.#avoided),
       areDeadNodesKnown: this.#isStarted && this.#asked.values().every(isKnown),
@@ -101,6 +110,7 @@ class DeadNodes {
     if (!asked) return;
     Object.assign(asked, {
       hasAnswered: true,
+      isSilent: false,
       probes: 0,
       probeAt: view.now.steadyMs + probeEveryMs.answering,
     });
@@ -148,9 +158,9 @@ class DeadNodes {
     if (isDead && pod) yield { do: "avoid-node", node, isAvoided: true };
     if (asked.probes++ === 0) asked.silentSince = view.now.steadyMs;
     // An isolated speaker suspects all others for as long as the fault lasts, and never gets a verdict from the ring.
-    const staysSilent =
+    asked.isSilent =
       isDead || (probes >= probesMin && view.now.steadyMs >= asked.silentSince + silenceMs.alone);
-    asked.probeAt = view.now.steadyMs + (staysSilent ? probeEveryMs.staysSilent : probeEveryMs.silent);
+    asked.probeAt = view.now.steadyMs + (asked.isSilent ? probeEveryMs.staysSilent : probeEveryMs.silent);
     yield { do: "ask-node", node, targets: [{ address, port: view.settings.memberlistPort }, ...others] };
   }
 }
