@@ -20,8 +20,12 @@ export interface ContactListener {
   answered(): void;
   /** Whether the right for this request is known to be missing. */
   isDenied(request: Pick<KubeRequest, "verb" | "resource">): boolean;
-  /** A right is missing: the API server refused the request several times in a row. */
-  denied(request: Pick<KubeRequest, "verb" | "resource">, error: KubeError): void;
+  /** A right is missing: the API server refused the request several times in a row. `repeat` sends it again, and discards the answer. */
+  denied(
+    request: Pick<KubeRequest, "verb" | "resource">,
+    error: KubeError,
+    repeat: () => Promise<unknown>,
+  ): void;
   allowed(request: Pick<KubeRequest, "verb" | "resource">): void;
 }
 
@@ -82,7 +86,8 @@ export class Transport {
         if (!(error instanceof KubeError) || (request.mayLackPermission && error.isMissingRight)) throw error;
         const pauseMs = this.#pauseMs(request, error, attempt);
         if (pauseMs === undefined) {
-          if (error.isMissingRight) contact?.denied(request, error);
+          if (error.isMissingRight)
+            contact?.denied(request, error, () => this.text({ ...request, signal: undefined }));
           // The API server checks rights first, so any other answer means that the right exists.
           else if (error.code < 500 && error.code !== 401 && error.code !== 429) contact?.allowed(request);
           throw error;

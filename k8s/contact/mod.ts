@@ -9,7 +9,7 @@
  * ```
  */
 
-import type { Clock } from "#clock/mod.ts";
+import { type Clock, sleep } from "#clock/mod.ts";
 import {
   type ComponentName,
   effectOfMissingRight,
@@ -36,6 +36,8 @@ const quietMs: Readonly<Record<ComponentName, number>> = { controller: 13_000, s
 const verbs: Readonly<Record<string, string>> = { POST: "create", PUT: "update" };
 /** Many times the number of rules in our roles. */
 const denialsMax = 256;
+/** How often a refused GET is sent again. */
+const repeatEveryMs = 30_000;
 
 /**
  * For the `Ready` condition, the published reports of speakers, and the record of incidents. MetalLB's roles lack
@@ -80,7 +82,7 @@ export class ApiContact extends CachedState implements ContactListener {
     return this.#denials.has(keyOf(called));
   }
 
-  denied(called: Called, { message }: KubeError): void {
+  denied(called: Called, { message }: KubeError, repeat: () => Promise<unknown>): void {
     const key = keyOf(called);
     const [verb = "", resource = ""] = key.split(" ");
     if (this.#denials.has(key) || this.#denials.size >= denialsMax) return;
@@ -92,6 +94,19 @@ export class ApiContact extends CachedState implements ContactListener {
     const { why } = effectOfMissingRight(this.#options.part, verb, resource);
     this.#options.log.warn("a right is missing", { verb, resource, effect: why, error: message });
     this.#options.changed();
+    if (called.verb === "GET") void this.#repeatUntilAllowed(key, repeat);
+  }
+
+  /** Some objects are read only at the start. Their right would otherwise count as missing until the process restarts. */
+  async #repeatUntilAllowed(key: string, repeat: () => Promise<unknown>): Promise<void> {
+    const { clock, signal } = this.#options;
+    const denial = this.#denials.get(key);
+    for (;;) {
+      await sleep(clock, repeatEveryMs, signal);
+      if (signal.aborted || this.#denials.get(key) !== denial) return;
+      // The transport calls `allowed` if the request passes.
+      await repeat().catch(() => {});
+    }
   }
 
   allowed(called: Called): void {

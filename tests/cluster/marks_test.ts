@@ -104,7 +104,7 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     await until("the Pod is ready again", async () => readyOf(await podOn(node)).status === "True");
   });
 
-  test("a silence of 4 s leaves no mark, and spares Services with a policy Local and a stuck rollout", async () => {
+  test("a silence of 10 s leaves no mark, and spares Services with a policy Local and a stuck rollout", async () => {
     const extras = listOf([
       ...daemons("agent", { internalTrafficPolicy: "Local" }),
       ...daemons("edge", { type: "NodePort", externalTrafficPolicy: "Local" }),
@@ -122,7 +122,8 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     const signalKubelet = (signal: string) => cluster.exec(victim, "kill", signal, kubelet);
     await signalKubelet("-STOP");
     try {
-      await faults["silent-4"].run(cluster);
+      // These speakers lack NET_ADMIN, so they wait for the failover delay of 5 s.
+      await faults["silent-10"].run(cluster);
       await until("the Pod is ready again", async () => readyOf(await podOn(victim)).status === "True");
     } finally {
       await signalKubelet("-CONT");

@@ -138,6 +138,7 @@ describe.skipIf(reason !== undefined)(group, () => {
       const route = { first: firsts[name] ?? "", count: 2 };
       await lab.speaker.send({ do: "routes", peer: name, routes: [route] });
       await eventually("the hold time", async () => (await lab.session(name)).holdTimeMs === 3_000);
+      await lab.established(name);
     }
     lab.ip("router", "link", "set", "eth0", "down");
     for (const { name } of peers) await lab.trouble("Hold Timer Expired", name);
