@@ -90,7 +90,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** One namespace's failure moves an address that another shares. */
   "moving-sharer": {
     breaks: "moves-alone",
-    seed: 6,
+    seed: 48,
     file: "core/delivery/failures.ts",
     find: "this.services.filter(moves)",
     replace: "this.services",
@@ -98,7 +98,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** One Service is enough to make a node fail. */
   "condemning-service": {
     breaks: "moves-alone",
-    seed: 6,
+    seed: 18,
     file: "core/delivery/failures.ts",
     find: "= wholeNodeFailures(",
     replace: "= ((all) => all)(",

@@ -1,7 +1,7 @@
 /** Every annotation that a user can write, with a value for the simulated cluster. A new row of the table is drawn too. */
 import { annotationsOfKind } from "#core/config/mod.ts";
 import type { Dice } from "../../random.ts";
-import { poolStems, routers, type Settings } from "./changes.ts";
+import { poolStems, routers, type Settings, unexpectedAsn } from "./changes.ts";
 
 export interface Annotating {
   readonly kind: string;
@@ -25,6 +25,7 @@ const values: Readonly<Record<string, string>> = {
   "endpoint-delay": "60s",
   "accept-routes-limit": "10",
   "connection-mode": "both",
+  "bgp-my-asn": `${unexpectedAsn}`,
   "bgp-router-id": "192.0.2.11",
   "bgp-peer-asn": "external=64999",
   "bgp-peer-address": "external=192.168.0.99",

@@ -3,6 +3,8 @@ import type { KubeObject } from "#k8s/mod.ts";
 import { configObject, ownNamespace, sliceOf } from "../../objects.ts";
 
 export const clusterAsn = 64512;
+/** An annotation can give a node this AS, which no router expects. */
+export const unexpectedAsn = 64601;
 export const routers = {
   external: { address: "192.168.0.1", asn: 64513 },
   internal: { address: "192.168.0.2", asn: clusterAsn },

@@ -16,7 +16,7 @@ import {
   readUpdate,
   type Update,
 } from "./bgp_messages.ts";
-import { clusterAsn } from "./changes.ts";
+import { clusterAsn, unexpectedAsn } from "./changes.ts";
 import { serveBfd } from "./router_bfd.ts";
 
 const holdSeconds = 90;
@@ -166,6 +166,10 @@ class Session {
   }
 
   #opened(open: Open): void {
+    if (open.asn === unexpectedAsn) {
+      this.end("Bad Peer AS", 2);
+      return;
+    }
     demand(open.asn === clusterAsn, "the OPEN has the configured AS (§6.2)");
     this.#open = open;
     this.holdMs = Math.min(open.holdSeconds, holdSeconds) * 1_000;
