@@ -229,7 +229,6 @@ function stateOf(
     trafficAt: counters?.readAt,
     sessions: bgp.sessionsWithRoutes(),
     dhcp: drivers.dhcp.call((dhcp) => dhcp.reports()) ?? [],
-    readsDhcpIdentity: true,
     memberlist: gossip?.state(),
     cachedSince: contact.cachedSince,
     denials: denials.length > 0 ? denials : undefined,

@@ -90,8 +90,8 @@ const sections: readonly Section[] = [
     title: kind("BGPAdvertisement"),
     annotations: Object.values(bgpAnnotations),
     note: {
-      en: "These annotations [influence which path a router chooses](bgp.md#steering).",
-      ko: "이 애너테이션으로 [라우터의 경로 선택을 조정](bgp.md#트래픽-유도)합니다.",
+      en: "These annotations [influence which path a router chooses](bgp_reference.md#steering).",
+      ko: "이 애너테이션으로 [라우터의 경로 선택을 조정](bgp_reference.md#트래픽-유도)합니다.",
     },
   },
   { title: kind("BGPPeer"), annotations: Object.values(peerAnnotations) },

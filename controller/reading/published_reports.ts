@@ -288,7 +288,6 @@ function summaryOf(
     changedFiles: report.changedFiles,
     secretFault: report.secretFault,
     safeMode: report.safeMode,
-    olderSpeakers: report.olderSpeakers,
     stoppedFeatures: report.stoppedFeatures,
     slowFeatures: report.slowFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),

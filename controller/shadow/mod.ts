@@ -8,4 +8,4 @@
  * ```
  */
 export { nothingCompared, Shadow } from "./shadow.ts";
-export { type Takeover, type TakeoverFacts, takeover } from "./takeover.ts";
+export { takeover } from "./takeover.ts";

@@ -5,7 +5,7 @@
  * - A session is its peer's name, 4 bytes for the router, and a byte with a bit for each family.
  * - A network is a list with its subnet and the node's address, the card's name, and a byte each for the two results and the two
  *   faults. Such a byte is the value's position in its list, counted from 1, or 0 for none. A `loadFault` or a `sparedFault` takes
- *   the place of `fault`, with a number that older releases read as no fault.
+ *   the place of `fault`, with a higher number, so that a speaker that does not know it reads no fault.
  * - A name is its length and its UTF-8.
  */
 import { type Reader, Writer } from "#core/bytes/mod.ts";

@@ -7,7 +7,7 @@ export { byService, computed, computedFor, computedTable, type OfState } from ".
 export { egressFault, egressFaultKey, unansweredFlowsMin } from "./egress_faults.ts";
 export { alignedEnds, dampedUntilMs, dampingEnds, electionMoments, stableAtMs } from "./election_delays.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
-export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "./events.ts";
+export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { packedEntry, RecentHistory } from "./history_entries.ts";
@@ -41,7 +41,6 @@ export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
 export {
   allSpeakersReach,
-  nodesWithOlderSpeakers,
   ownProtocolLevel,
 } from "./protocol_level.ts";
 export { activeNodes, countsTowardSafetyLimit, isMajority, pastQuorum } from "./quorum.ts";

@@ -2,13 +2,9 @@
  * The protocol level of a speaker. All speakers must elect the same node, so a new rule of the election applies only while every
  * live speaker knows it. A speaker publishes one number for that.
  *
- * The table has the rules that are new since the previous release. Beside an older speaker, the others enter safe mode, in which they publish no result
- * of a check. That speaker then meets no rule that it does not know, so no code needs to know what its release lacks.
+ * The table has the rules that are new since the previous release, 0.9.0, whose level is 1.
  */
 import type { NodeFacts } from "./types.ts";
-
-/** The level of release 0.9.0. */
-const previousLevel = 1;
 
 /** The level that added each rule. */
 const protocolLevels = {
@@ -28,14 +24,4 @@ export function allSpeakersReach(
   level: keyof typeof protocolLevels,
 ): boolean {
   return nodes.every(({ hasSpeaker, facts }) => !hasSpeaker || (facts?.level ?? 0) >= protocolLevels[level]);
-}
-
-/**
- * The nodes whose live speaker is older than the previous release. MetalLB's speakers do not count, and neither does a node with a
- * stand-in. Safe mode ends each stand-in, so that node would turn safe mode on and off without end.
- */
-export function nodesWithOlderSpeakers(nodes: readonly NodeFacts[]): string[] {
-  const isOlder = ({ hasSpeaker, standIn, facts }: NodeFacts): boolean =>
-    hasSpeaker && standIn === undefined && facts?.level !== undefined && facts.level < previousLevel;
-  return nodes.filter(isOlder).map(({ name }) => name);
 }

@@ -182,25 +182,15 @@ function flagsIn(all: FlagBits, bits: number): Partial<SpeakerFacts> {
 
 export function decodeSpeakerFacts(bytes: Uint8Array): SpeakerFacts | SpeakerFactsFault {
   if (bytes.length > speakerFactsBytesMax) return "too-long";
-  const reader = new Reader(bytes);
-  let head: Head | SpeakerFactsFault = "short";
   try {
-    head = readHead(reader);
-    return typeof head === "string" ? head : readRest(reader, head);
+    return readFacts(new Reader(bytes));
   } catch (error) {
-    if (!(error instanceof ShortReadError)) throw error;
-    // A message that ends before the level is from a speaker that is older than the previous release.
-    return typeof head === "string" ? head : { ...head.facts, level: 0 };
+    if (error instanceof ShortReadError) return "short";
+    throw error;
   }
 }
 
-/** The fields up to the interfaces, with which the messages of all releases begin. */
-interface Head {
-  readonly flags: number;
-  readonly facts: SpeakerFacts;
-}
-
-function readHead(reader: Reader): Head | SpeakerFactsFault {
+function readFacts(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   if (reader.u8() !== version) return "version";
   const flags = reader.u8();
   const stableSince = reader.u32();
@@ -215,10 +205,11 @@ function readHead(reader: Reader): Head | SpeakerFactsFault {
   }
   const isTruncated = (flags & flag.isTruncated) !== 0;
   const isAnswering = (flags & flag.isAnswering) !== 0;
-  return { flags, facts: { interfaces, isTruncated, stableSince, flaps, isAnswering } };
+  return readRest(reader, flags, { interfaces, isTruncated, stableSince, flaps, isAnswering });
 }
 
-function readRest(reader: Reader, { flags, facts }: Head): SpeakerFacts | SpeakerFactsFault {
+/** Adds the fields that follow the interfaces. */
+function readRest(reader: Reader, flags: number, facts: SpeakerFacts): SpeakerFacts | SpeakerFactsFault {
   const macs = Array.from({ length: reader.u8() }, () => macFromBytes(reader.bytes(macBytes)));
   const standsInFor =
     flags & flag.standsInFor ? new TextDecoder().decode(reader.bytes(reader.u8())) : undefined;

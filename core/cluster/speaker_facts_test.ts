@@ -78,15 +78,6 @@ describe("SpeakerFacts as bytes", () => {
     ).toBeGreaterThan(70);
   });
 
-  test.each([
-    ["0.1.0", ""],
-    ["0.7.0", "0000800000"],
-    ["0.8.0", "00008000001000"],
-  ])("of release %s end before the level, and count as level 0", (_, rest) => {
-    const bytes = Buffer.from(`01${rest ? "8e" : "02"}6553f100000200${rest}`, "hex");
-    expect(decodeSpeakerFacts(bytes)).toMatchObject({ flaps: 2, isAnswering: true, level: 0 });
-  });
-
   test("never exceed a thousand bytes, and mark omissions", () => {
     fc.assert(
       fc.property(factsOf({ minLength: 20, maxLength: 300 }), (one) => {
@@ -113,7 +104,7 @@ describe("SpeakerFacts as bytes", () => {
       fc.property(fc.oneof(anything, nearly), (bytes) => {
         const decoded = decodeSpeakerFacts(bytes);
         if (typeof decoded === "string") expect(faults).toContain(decoded);
-        else if (decoded.level > 0)
+        else
           expect(decodeSpeakerFacts(encodeSpeakerFacts(decoded))).toEqual({
             networks: [],
             ...decoded,
@@ -127,6 +118,7 @@ describe("SpeakerFacts as bytes", () => {
     ["another version", "02026553f10000020000", "version"],
     ["nothing", "", "short"],
     ["an end within an interface", "01026553f1000002010465", "short"],
+    ["an end before the level", "018e6553f10000020000008000001000", "short"],
     ["an interface without a name", "01026553f1000002010000", "name"],
     ["a name that is not UTF-8", "01026553f10000020102fffe00", "name"],
     ["a family that there is not", "01026553f100000201046574683001051800", "prefix"],

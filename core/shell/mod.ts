@@ -6,4 +6,4 @@
  * shell`kubectl -n ${"default"} get service ${"web; reboot"}`; // kubectl -n default get service 'web; reboot'
  * ```
  */
-export { type ShellValue, shell } from "./shell.ts";
+export { shell } from "./shell.ts";

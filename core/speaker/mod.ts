@@ -9,7 +9,6 @@
  * ```
  */
 
-export { Announcements } from "./announcements.ts";
 export * from "./data_plane.ts";
 export type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_waits.ts";
 export type {

@@ -46,7 +46,7 @@ export interface ProvidedValues {
   readonly localPods: Rows<readonly LocalPod[]>;
   /** Whether every watch has completed its first list. */
   readonly isSynced: boolean;
-  /** Whether the ConfigMap of safe mode exists, or a speaker is older than the previous release. */
+  /** Whether the ConfigMap of safe mode exists. */
   readonly isSafeMode: boolean;
 
   // This node and this process

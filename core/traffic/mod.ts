@@ -34,7 +34,7 @@ export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "
 export { assignSlices, type PortRange, portsOfSlices, withoutPorts } from "./port_slices.ts";
 export { RecentAnnouncers } from "./recent_announcers.ts";
 export { type ClusterSearch, type ResetRules, resetSignals, resetTables } from "./reset_rules.ts";
-export { type ReturnFacts, returnPaths } from "./return_paths.ts";
+export { returnPaths } from "./return_paths.ts";
 export { packetMarkStatementFor, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export { type FoundRouting, remoteAddresses, strayReplies } from "./stray_replies.ts";
 export {

@@ -21,7 +21,7 @@ import { keepHeartbeat, startKubelet } from "./kubelet/mod.ts";
 import { proxyNode, startProxy } from "./proxy/mod.ts";
 import { startRelay } from "./relay.ts";
 
-export { type Relay, type RelayOptions, startRelay } from "./relay.ts";
+export { startRelay } from "./relay.ts";
 
 export interface AgentOptions {
   /** The node of this namespace; its credentials name the relay as server. */

@@ -14,14 +14,8 @@
  * Limits: JSON bodies of at most 3 MiB; every watch may resume over the last 20,000 events of its kind.
  */
 export { type ApiServer, type ApiServerOptions, createApiServer } from "./api.ts";
-export {
-  type Certificates,
-  createCertificates,
-  type KubeconfigOptions,
-  type ServingCertificate,
-  writeKubeconfig,
-} from "./certificates.ts";
-export { type ServeOptions, type ServingApiServer, serveApiServer } from "./serve.ts";
+export { type Certificates, createCertificates, writeKubeconfig } from "./certificates.ts";
+export { type ServingApiServer, serveApiServer } from "./serve.ts";
 export { DataFile, DataFileError } from "./store/mod.ts";
 export {
   type ContainerLog,

@@ -22,9 +22,9 @@ export {
 } from "./base_objects.ts";
 export { type ClusterApi, onFreePort, openClusterApi } from "./cluster_api.ts";
 export { ControllerPods } from "./controller_pods.ts";
-export { admin, Credentials, kubelet, serviceAccount } from "./credentials.ts";
+export { admin, kubelet, serviceAccount } from "./credentials.ts";
 export { runDaemonSet } from "./daemon_set.ts";
 export { applyExamples, examplesDirectory } from "./examples.ts";
 export { type Launcher, type OwnPod, OwnPods, type RunningPod } from "./own_pods.ts";
-export { PodLogs, SandboxRuntime, type SandboxRuntimeOptions } from "./runtime/mod.ts";
+export { PodLogs, SandboxRuntime } from "./runtime/mod.ts";
 export { startSimulatedKubelets } from "./simulated_kubelets.ts";

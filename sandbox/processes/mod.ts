@@ -3,5 +3,5 @@
  * controller and speakers, the nodes' agents, the router.
  */
 export { ownCommand } from "./commands.ts";
-export { type Place, StationPlaces } from "./places.ts";
+export { StationPlaces } from "./places.ts";
 export { Processes, routerName, speakerName } from "./processes.ts";

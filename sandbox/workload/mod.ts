@@ -35,7 +35,7 @@ export {
   stringMap,
 } from "./objects.ts";
 export { type PodView, podView } from "./pod.ts";
-export { WorkQueue, type WorkQueueOptions } from "./work_queue.ts";
+export { WorkQueue } from "./work_queue.ts";
 
 export interface WorkloadOptions {
   log: Logger;

@@ -30,8 +30,6 @@ export function withAnchors(plainHtml: string): Omit<ManualPage, "title"> {
     let anchor = slug;
     for (let repeat = 1; sections.has(anchor); repeat++) anchor = `${slug}-${repeat}`;
     sections.set(anchor, title);
-    // A heading keeps its former anchors as empty links.
-    for (const [, former = ""] of content.matchAll(/<a (?:id|name)="([^"]*)"/g)) sections.set(former, title);
     return `<${tag} id="${anchor}">${content}</${tag}>`;
   });
   return { html, sections };

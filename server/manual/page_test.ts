@@ -2,19 +2,13 @@ import { expect, test } from "bun:test";
 import { manualFiles, readManualFile } from "./files.ts";
 import { manualPage, withAnchors } from "./page.ts";
 
-test("a heading has GitHub's anchor, and keeps its former ones", () => {
-  const markdown = [
-    "# 3. A speaker's `NET_ADMIN` & more",
-    "## 레이어 2로",
-    "## BGP",
-    '## <a id="old"></a>BGP',
-  ];
+test("a heading has GitHub's anchor", () => {
+  const markdown = ["# 3. A speaker's `NET_ADMIN` & more", "## 레이어 2로", "## BGP", "## BGP"];
   expect([...withAnchors(Bun.markdown.html(markdown.join("\n"))).sections]).toEqual([
     ["3-a-speakers-net_admin--more", "3. A speaker's NET_ADMIN & more"],
     ["레이어-2로", "레이어 2로"],
     ["bgp", "BGP"],
     ["bgp-1", "BGP"],
-    ["old", "BGP"],
   ]);
 });
 

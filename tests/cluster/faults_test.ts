@@ -28,6 +28,7 @@ import { modesOfRun } from "./harness/configuration.ts";
 import { type Fault, faults, healSwitch, stallLimitMs } from "./harness/drill.ts";
 import {
   addressesIn,
+  doPodsAnswer,
   everyFeature,
   routed,
   services,
@@ -72,6 +73,8 @@ const drilled = [...Object.values<Fault>(faults), lateRules].filter((fault) =>
  * each node that the router chooses. After a fault that repeats, its next attempts come after about 27, 54 and 108 s.
  */
 const repeatedStallLimitMs = 125_000;
+/** docs/overload.md: a card that has carried the clients' traffic through its packet loss gets its addresses back a minute later than an idle one. */
+const returnAfterLossLimitMs = 150_000;
 const setup = { ...everyFeature, objects: [...everyFeature.objects, ...flowObjects] };
 let pods: Pod[];
 
@@ -177,6 +180,8 @@ for (const proxyMode of modesOfRun.toReversed())
         await using laterRouted = await holdConnections(cluster, routed, 10, stallLimitMs);
         await running;
         await untilRoutedTo(3, routed);
+        if (fault === faults.loss)
+          await until("node1 serves", () => doPodsAnswer(sharedLocal[0], nodes), 250, returnAfterLossLimitMs);
         await untilPodsAnswer([...sharedLocal, ...withAnyPod], ...nodes);
         await untilSources(pods, egressSource);
         const [before, during, duringRouted, flowed] = await Promise.all([

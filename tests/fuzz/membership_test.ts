@@ -133,8 +133,8 @@ fuzz("speaker facts", {
   check(bytes) {
     const read = decodeSpeakerFacts(bytes);
     if (typeof read === "string") return false;
-    // The encoder writes only today's format, which has the fields that the facts of an older release lack.
-    const today = { networks: [], failingAddresses: [], ...read };
+    // The encoder always writes the list of networks, which a damaged flag can hide.
+    const today = { networks: [], ...read };
     expect(decodeSpeakerFacts(encodeSpeakerFacts(today))).toEqual(today);
     return true;
   },

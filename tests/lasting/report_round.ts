@@ -70,7 +70,8 @@ export async function playReportRound(site: Site, network: Network, round: Repor
   await Bun.sleep(phaseMs.calm);
   const lost = await client.lost();
   for (const service of servicesOf(shape)) {
-    const subject = { round, network, service, startedAt, lost: lost[service.name] };
+    const deadPaths = client.deadPaths?.()[service.name];
+    const subject = { round, network, service, startedAt, lost: lost[service.name], deadPaths };
     violations.push(
       ...statesAgree(subject, readings),
       ...outagesAgree(subject, await site.past(service.name)),

@@ -31,6 +31,8 @@ interface Subject {
   readonly startedAt: number;
   /** When each failed request began. */
   readonly lost: readonly number[];
+  /** When a request would have failed if the router had chosen another next hop for it. */
+  readonly deadPaths?: readonly number[];
 }
 
 /** The row of docs/promises.md, "Losses that no node observes", that a round can draw: only one speaker works, so no port is checked. */
@@ -98,12 +100,14 @@ function unreported(reading: Reading, lost: readonly number[]): string | undefin
 
 /** Rule 8: each recorded outage has failed requests, and each longer series of failed requests has an outage. */
 export function outagesAgree(subject: Subject, { incidents, availability }: Past): string[] {
-  const { service, startedAt, lost } = subject;
+  const { service, startedAt, lost, deadPaths = [] } = subject;
   const seconds = (at: number): string => `${((at - startedAt) / 1_000).toFixed(1)} s`;
   const outages = incidents
     .flatMap((each) => each.outages)
     .filter(({ endedAt = Infinity }) => endedAt > startedAt);
-  const invented = outages.filter((outage) => !isNoticed(outage, lost));
+  const invented = outages.filter(
+    (outage) => !isNoticed(outage, lost) && !(outage.isPartial && isNoticed(outage, deadPaths)),
+  );
   const uncounted = availability.periods.filter(({ state }) => state === "unknown");
   const explaining = [...outages.map((outage) => spanOf(outage, 1)), ...uncounted];
   const unexplained = lost.filter(

@@ -85,6 +85,11 @@ export interface User {
 export interface Client extends AsyncDisposable {
   /** When each failed request has begun, by the name of the Service. A request fails if it needs a retransmission. */
   lost(): Promise<Record<string, number[]>>;
+  /**
+   * When the router has had a next hop for each Service that passes no packet. Ten requests a second can all miss one path of eight.
+   * Only the simulator knows this.
+   */
+  deadPaths?(): Record<string, number[]>;
 }
 
 export const requestEveryMs = 100;

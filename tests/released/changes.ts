@@ -22,4 +22,7 @@ export const removedNames: readonly string[] = [
   ".knowsDelivery",
   ".knowsEgress",
   ".knowsRounds",
+  ".readsDhcpIdentity",
+  ".olderSpeakers",
+  "safe-mode.older-speaker",
 ];

@@ -10,7 +10,7 @@ import { firstPool, l2Advertisement } from "../e2e/support/manifests.ts";
 import { addressOf, createService } from "../e2e/support/services.ts";
 import { eventually } from "../support/eventually.ts";
 import { MixedCluster, type Version, waitMs } from "./mixed_cluster.ts";
-import { checkOutRelease, firstStoringRelease, missingHistory, previousRelease } from "./release.ts";
+import { checkOutRelease, missingHistory, previousRelease } from "./release.ts";
 
 const lacking = missing() ?? missingHistory();
 const nodes = ["node1", "node2", "node3"];
@@ -22,19 +22,11 @@ let mixed: MixedCluster;
 /** By Service, as first assigned. */
 const addresses = new Map<string, string>();
 
-const otherReleases = [
-  ["the previous release", previousRelease],
-  ["an early release, as when releases are skipped", firstStoringRelease],
-];
-
-describe.skipIf(lacking !== undefined).each(otherReleases)(
-  `beside %s${lacking ? ` (needs ${lacking})` : ""}`,
-  (_, release) => {
-    const isSkipping = release !== previousRelease;
-
+describe.skipIf(lacking !== undefined)(
+  `beside the previous release${lacking ? ` (needs ${lacking})` : ""}`,
+  () => {
     beforeAll(async () => {
-      addresses.clear();
-      tree = await checkOutRelease(release);
+      tree = await checkOutRelease(previousRelease);
       mixed = await MixedCluster.start(tree, ["--controllers", "2", "--data", join(tree, "data.db")]);
       await mixed.cluster.apply(`${firstPool}---${l2Advertisement}`);
       for (let index = 0; index < 7; index++) await addService(`first-${index}`);
@@ -54,26 +46,10 @@ describe.skipIf(lacking !== undefined).each(otherReleases)(
         for (const node of nodes) {
           await mixed.replaceSpeaker(node, version);
           await untilSettled(before);
-          await untilSafeModeFits(node, version);
         }
       });
       expect(sent).toBeGreaterThan(0);
-      // No speaker stands in for a release older than the previous one, so ARP may pause while such a speaker starts.
-      const pauseMs = version === "released" && isSkipping ? 1_000 : 0;
-      const unexpected = lost.filter(({ inARow }) => inARow * probeEveryMs > pauseMs);
-      expect(unexpected, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
-    }
-
-    /** Today's speakers are in safe mode only while a speaker is older than the previous release. */
-    async function untilSafeModeFits(replaced: string, version: Version): Promise<void> {
-      const count = nodes.indexOf(replaced) + 1;
-      const [done, waiting] = [nodes.slice(0, count), nodes.slice(count)];
-      const [todays, others] = version === "today" ? [done, waiting] : [waiting, done];
-      const isExpected = others.length > 0 && isSkipping;
-      for (const node of todays) {
-        const fits = async (): Promise<boolean> => "safeMode" in (await stateOf(node)) === isExpected;
-        await eventually(`safe mode on ${node} is ${isExpected}`, fits, waitMs);
-      }
+      expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
     }
 
     /** Controllers pass the Lease on, change no address and give none twice. */
@@ -143,6 +119,7 @@ function proberIn(cluster: TestCluster): ArpProber {
 interface SpeakerState {
   members: { node: string; state: string; by?: string }[];
   announcements: { address: string }[];
+  safeMode?: object[];
 }
 
 /** Waits until the ring is whole, each address has one announcer, and the controller agrees. Returns them by address. */
@@ -150,7 +127,8 @@ function untilSettled(expected?: Map<string, string>): Promise<Map<string, strin
   const look = async (): Promise<Map<string, string>> => {
     const announced: [string, string][] = [];
     for (const node of nodes) {
-      const { members, announcements } = await stateOf(node);
+      const { members, announcements, safeMode } = await stateOf(node);
+      expect(safeMode).toBeUndefined();
       const others = members.filter((member) => member.node !== node);
       const states = others.map(({ state, by }) => `${state} by ${by}`);
       expect(states, `as ${node} sees the others`).toEqual(["alive by ring", "alive by ring"]);

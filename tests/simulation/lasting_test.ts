@@ -137,6 +137,7 @@ if (isAll)
       ["a new Service that only a deaf node could check", "edge-nodes --seed 421"],
       ["a new Service whose address a returning node still announces", "two-racks --seed 405"],
       ["a lossy card in a subnet without a layer 2 pool", "second-card --seed 410"],
+      ["one dead path of eight, which its requests miss", "hypervisor --seed 720"],
     ])("the report agrees with the client about %s", (_, round) => expectPassed(`--shape ${round} --report`));
 
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));

@@ -5,4 +5,4 @@
 export { type Alert, alertGroups, annotationsOf, usualNamespace } from "./alerts.ts";
 export { monitoringFiles } from "./build.ts";
 export { dashboard } from "./dashboard.ts";
-export { type Panel, panelRows } from "./panels.ts";
+export { panelRows } from "./panels.ts";

@@ -330,7 +330,7 @@ export type SecretFault = v.InferOutput<typeof secretFaultSchema>;
 
 const { why: _why, ...issueWithoutReason } = issueSchema.entries;
 
-/** A speaker's answer to `GET /api/v1/state`. Older speakers lack some of the optional fields. */
+/** A speaker's answer to `GET /api/v1/state`. */
 export const speakerStateSchema = v.object({
   /** This number increases with every change. A request with `?after=N` waits for a larger one. */
   version: count,
@@ -374,8 +374,6 @@ export const speakerStateSchema = v.object({
   prefixes: v.optional(list(v.object({ interface: text, prefix: text }), addressesMax)),
   /** The DHCP clients that this node runs. */
   dhcp: v.optional(list(dhcpReportSchema, addressesMax)),
-  /** Whether the speaker's DHCP clients send the identifier and the host name that the controller has stored. */
-  readsDhcpIdentity: v.optional(flag),
   netAdmin: v.optional(netAdminSchema),
   takeover: v.optional(takeoverSchema),
   egress: v.optional(list(egressSchema, addressesMax)),
@@ -398,8 +396,6 @@ export const speakerStateSchema = v.object({
   secretFault: v.optional(secretFaultSchema),
   /** This is present while the speaker is in safe mode. It lists what each feature still has in the kernel. */
   safeMode: v.optional(list(keptInKernelSchema)),
-  /** The nodes whose speakers are older than the previous release, and so keep this one in safe mode. */
-  olderSpeakers: v.optional(list(text, nodesMax)),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   slowFeatures: v.optional(list(slowFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),

@@ -476,8 +476,8 @@ export const peerAnnotations = {
     example: "10.0.0.0/8 le 24, 0.0.0.0/0",
     label: { en: "Routes to accept", ko: "받을 경로" },
     help: {
-      en: "Nodes install the [router's routes](bgp.md#routes-from-the-router) that match this filter. Requires `--net-admin`",
-      ko: "조건에 맞는 [라우터의 경로](bgp.md#라우터에서-받는-경로)를 노드에 설치합니다. `--net-admin`이 필요합니다",
+      en: "Nodes install the [router's routes](bgp_reference.md#routes-from-the-router) that match this filter. Requires `--net-admin`",
+      ko: "조건에 맞는 [라우터의 경로](bgp_reference.md#라우터에서-받는-경로)를 노드에 설치합니다. `--net-admin`이 필요합니다",
     },
   }),
   acceptRoutesLimit: annotation("accept-routes-limit", {

@@ -28,21 +28,6 @@ export const safeModeRows = {
       ko: "안전 모드를 끝내려면 다음을 실행하세요: `kubectl delete configmap metallb-safe-mode -n {namespace}`",
     },
   },
-  "safe-mode.older-speaker": {
-    ...fault,
-    kind: "safe-mode",
-    severity: "warning",
-    effect: "none",
-    isNotice: true,
-    text: {
-      en: "the speakers on {nodes} are older than the previous release, so the updated speakers are in safe mode. A failover takes about 5 seconds, and may break connections",
-      ko: "{nodes} 노드의 스피커가 직전 릴리스보다 오래되어 업데이트된 스피커들이 안전 모드로 동작합니다. 장애 조치에 약 5초가 걸리며 연결이 끊길 수 있습니다",
-    },
-    remedy: {
-      en: "Finish the update of the speakers. Safe mode then ends by itself",
-      ko: "스피커 업데이트를 끝까지 진행하세요. 그러면 안전 모드가 자동으로 끝납니다",
-    },
-  },
   "safe-mode.no-right": {
     ...incomplete,
     text: {

@@ -79,8 +79,7 @@ export const announcementsTexts = {
     "{controller} set this Pod NotReady, because no other node can reach {node}, where it runs. The Pod's readiness is restored when the node is back",
   "proof.waiting": "the first check has no result yet",
   "proof.safe-mode": "the delivery check is off on {node}, because safe mode is on",
-  "proof.unreported":
-    "there are no results from {node}. Its speaker may be older, or have the delivery check off",
+  "proof.unreported": "there are no results from {node}. Its speaker may have the delivery check off",
   "proof.unpublished": "no running controller has published the results from {node}",
   "proof.elsewhere": "no speaker announces the address",
   "delivery.failed-by-others":
@@ -123,7 +122,6 @@ export const announcementsTexts = {
   "announce.over-layer2": "node {node} answers for this address",
   "announce.other-node": "node {node} comes first now, and node {announcer} still answers",
   "announce.over-bgp": "node {node} announces this address over BGP",
-  "announce.all-nodes": "{count} nodes announce this address over BGP",
   "node.down":
     "the other speakers have lost node {node} too, so it is down, isolated or still booting. Calls to its Pods from an ingress or by a cluster IP fail for about 50 s, unless the controller has --mark-dead-pods and safe mode is off",
   "bgp.restart-interrupts":

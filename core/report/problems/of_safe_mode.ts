@@ -18,9 +18,6 @@ const usualNamespace = "metallb-system";
 
 export function safeModeProblems(state: ClusterState): Detected[] {
   const reports = state.speakers.announcers.states().toSorted((a, b) => compareNames(a.node, b.node));
-  const older = reports.find(({ olderSpeakers }) => olderSpeakers)?.olderSpeakers;
-  if (older && !state.latest("safeMode")?.isOn)
-    return [problemOf("safe-mode.older-speaker", subject, { nodes: namedNodes(older) })];
   if (!isSafeMode(state)) return [...notLeft(reports), ...unavailable(state, reports.filter(lacksRight))];
   const { since } = state.latest("safeMode") ?? {};
   const namespace = state.speakers.all()[0]?.pod.namespace ?? usualNamespace;

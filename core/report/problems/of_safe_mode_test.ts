@@ -93,13 +93,3 @@ test("the features that may keep kernel state are those that the speaker keeps r
   );
   expect(new Set(kept.map(([name]) => name))).toEqual(featuresKeptInKernel);
 });
-
-test.each([false, undefined])(
-  "beside an older speaker, safe mode has one warning that names its node (ConfigMap: %p)",
-  (isOn) => {
-    const cluster = clusterOf({ a: { safeMode: [], olderSpeakers: ["b"] }, b: {} }, isOn).pass(60_000);
-    expect(codesOf(cluster)).toEqual(["safe-mode.older-speaker"]);
-    expect(reasonText(overview(cluster.state).problems[0].why)).toContain("the speakers on b are older");
-    expect(failsStatus(cluster)).toBe(false);
-  },
-);

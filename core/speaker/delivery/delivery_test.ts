@@ -14,7 +14,6 @@ const macOf = (node: string) => `02:00:00:00:00:0${node.at(-1)}`;
 const ports = [{ name: "", protocol: "TCP", port: 80, nodePort: 30_080 }];
 
 /** The facts of a speaker of 0.1.0. */
-const olderSpeaker = { type: "facts", node: "node3", facts: Buffer.from("010200000001000000", "hex") };
 
 /** node1 among three nodes. The preferred one wins at layer 2, before node1. */
 function cluster({
@@ -437,7 +436,6 @@ describe("a stand-in", () => {
 
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent[]]>([
     ["the node shuts down", ({ node }) => [node("node1", { isShuttingDown: true })]],
-    ["a speaker is of an older release", () => [olderSpeaker]],
     ["no Service can be checked", ({ service }) => service(1, { sourceRanges: ["192.0.2.0/24"] })],
     [
       "no other node is on the link",
@@ -480,7 +478,6 @@ describe("a stand-in", () => {
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent]>([
     ["the node shuts down", ({ node }) => node("node1", { isShuttingDown: true })],
     ["no third speaker is left", ({ member }) => member("node3", "left")],
-    ["a speaker is of an older release", () => olderSpeaker],
   ])("that was asked in advance is released if %s", (_, event) => {
     const given = watchedBy("node2", "node3");
     expect(given.last("ask-in-advance").standIn.node).toBe("node2");

@@ -7,8 +7,8 @@
  * ```
  */
 
-export { type HeartbeatOptions, keepHeartbeat } from "./heartbeat.ts";
-export { type KubeletOptions, startKubelet } from "./kubelet.ts";
+export { keepHeartbeat } from "./heartbeat.ts";
+export { startKubelet } from "./kubelet.ts";
 export {
   isReported,
   isSimulated,
@@ -16,7 +16,5 @@ export {
   type LocalPod,
   localPod,
   PodAddresses,
-  portsOf,
   runningStatus,
 } from "./local_pod.ts";
-export { answerRequest, answerText, receiverOf, type Visit } from "./pod_servers.ts";

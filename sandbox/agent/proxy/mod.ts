@@ -10,16 +10,7 @@
  * renderRuleset([service], [slice], { name: "node1", address: "192.168.1.11", podCidr: "10.244.1.0/24" });
  * ```
  */
-export { type Change, type Element, ElementTable, type SetName, serviceElements } from "./elements.ts";
-export { type Proxy, type ProxyOptions, startProxy } from "./proxy.ts";
-export { renderChange, renderRuleset, renderTable, tableName } from "./ruleset.ts";
-export {
-  type ProxyEndpoint,
-  type ProxyNode,
-  type ProxyPort,
-  type ProxyService,
-  type ProxySlice,
-  proxyNode,
-  proxyService,
-  proxySlice,
-} from "./views.ts";
+export { ElementTable, serviceElements } from "./elements.ts";
+export { startProxy } from "./proxy.ts";
+export { renderChange, renderRuleset } from "./ruleset.ts";
+export { type ProxyService, type ProxySlice, proxyNode } from "./views.ts";

@@ -6,6 +6,6 @@
  * if (admission.concerns({ kind, subresource: "", operation: "CREATE" })) await admission.validate(write);
  * ```
  */
-export { Admission, type Admitted } from "./admission.ts";
-export { postToWebhook, type ServiceAddress, type ServiceResolver } from "./call_webhook.ts";
+export { Admission } from "./admission.ts";
+export { postToWebhook, type ServiceResolver } from "./call_webhook.ts";
 export { type ClientConfig, clientConfigOf, type Operation } from "./webhook.ts";

@@ -1,6 +1,6 @@
 /** CustomResourceDefinitions: their validation, and the kinds that they define. */
 
-export { Conversions, formOf, NeedsConversion, RemoteConversion } from "./conversions.ts";
+export { Conversions, formOf, RemoteConversion } from "./conversions.ts";
 export { kindsOf } from "./kinds_of.ts";
 export {
   cleanupFinalizer,

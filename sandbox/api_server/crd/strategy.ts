@@ -114,7 +114,6 @@ export interface DefinitionSpec {
     strategy?: string;
     webhook?: { clientConfig?: Record<string, unknown>; conversionReviewVersions?: string[] };
   };
-  preserveUnknownFields?: boolean;
 }
 
 export interface Names {

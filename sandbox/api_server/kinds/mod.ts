@@ -8,7 +8,7 @@
  * ```
  */
 
-export { dns1035Label, dnsSubdomain, type NameRule, validateMetadata } from "#k8s/built_in/mod.ts";
+export { dns1035Label, dnsSubdomain, validateMetadata } from "#k8s/built_in/mod.ts";
 export { builtInKinds } from "./built_in.ts";
 export {
   apiVersionOf,

@@ -10,15 +10,9 @@
 export { type ApiContext, timestamp, type WriteOptions } from "./context.ts";
 export { createObject } from "./create.ts";
 export { decodeCopy, encode, fromStored, toStored } from "./draft.ts";
-export { listObjects, type Page, type PageRequest, Pager, type Selection, selectionOf } from "./list.ts";
-export { type PatchKind, type PatchOptions, patchObject } from "./patch.ts";
-export {
-  type DeleteOptions,
-  type Deletion,
-  deleteObject,
-  foregroundFinalizer,
-  orphanFinalizer,
-} from "./remove.ts";
+export { listObjects, type Page, Pager, type Selection, selectionOf } from "./list.ts";
+export { type PatchKind, patchObject } from "./patch.ts";
+export { type DeleteOptions, deleteObject, foregroundFinalizer, orphanFinalizer } from "./remove.ts";
 export { scaleOf, updateScale } from "./scale.ts";
-export { type UpdateTarget, updateObject } from "./update.ts";
+export { updateObject } from "./update.ts";
 export { finalizersOf } from "./validate.ts";

@@ -6,13 +6,7 @@
  * const errors = validateValue(object, schema, "");
  * ```
  */
-export {
-  applyDefaults,
-  pruneUnknown,
-  type Schema,
-  type UnknownField,
-  type ValidationRule,
-} from "#core/schema/mod.ts";
+export { applyDefaults, pruneUnknown, type Schema, type ValidationRule } from "#core/schema/mod.ts";
 export { builtInSchema } from "#k8s/built_in/mod.ts";
 export { decodeAsGoType, goName } from "./go_types.ts";
 export { type RuleEvaluator, validateBuiltIn } from "./rules.ts";

@@ -6,7 +6,7 @@
  * ```
  */
 
-export { fieldNames, type JsonPath, parseJsonPath } from "./json_path.ts";
+export { fieldNames, parseJsonPath } from "./json_path.ts";
 export {
   ageOf,
   type CellContext,

@@ -3,4 +3,4 @@
  * connections to their ports ({@link SandboxRuntime}).
  */
 export { PodLogs } from "./container_logs.ts";
-export { SandboxRuntime, type SandboxRuntimeOptions } from "./pod_runtime.ts";
+export { SandboxRuntime } from "./pod_runtime.ts";

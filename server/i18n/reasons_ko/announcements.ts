@@ -82,8 +82,7 @@ export const announcementsKo = {
     "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 NotReady로 설정했습니다. 노드가 돌아오면 준비 상태가 복원됩니다",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.safe-mode": "안전 모드이므로 {node} 노드의 전달 점검이 꺼져 있습니다",
-  "proof.unreported":
-    "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
+  "proof.unreported": "{node} 노드의 결과가 없습니다. 스피커의 전달 점검이 꺼져 있을 수 있습니다",
   "proof.unpublished": "{node} 노드의 결과를 게시한 컨트롤러가 실행 중이지 않습니다",
   "proof.elsewhere": "이 주소를 광고하는 스피커가 없습니다",
   "delivery.failed-by-others":
@@ -125,7 +124,6 @@ export const announcementsKo = {
   "announce.over-layer2": "{node} 노드가 이 주소에 응답합니다",
   "announce.other-node": "지금은 {node} 노드가 먼저지만 아직 {announcer} 노드가 응답합니다",
   "announce.over-bgp": "{node} 노드가 이 주소를 BGP로 광고합니다",
-  "announce.all-nodes": "노드 {count}개가 이 주소를 BGP로 광고합니다",
   "node.down":
     "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나, 네트워크가 끊겼거나, 아직 부팅 중입니다. 컨트롤러에 --mark-dead-pods가 없거나 안전 모드이면 인그레스나 클러스터 IP로 그 파드에 보내는 요청이 약 50초 동안 실패합니다",
   "bgp.restart-interrupts":

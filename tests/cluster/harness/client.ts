@@ -22,13 +22,14 @@ export async function until<T>(
   what: string,
   probe: () => Promise<T | undefined | false>,
   everyMs = 250,
+  limitMs = patienceMs / 2,
 ): Promise<T> {
   const checked = (): ReturnType<typeof probe> => {
     cluster.checkDaemons();
     return probe();
   };
   const startMs = performance.now();
-  const answer = await eventually(what, checked, patienceMs / 2, everyMs);
+  const answer = await eventually(what, checked, limitMs, everyMs);
   const tookMs = performance.now() - startMs;
   if (tookMs > longWaitMs) console.log(`waited ${Math.round(tookMs / 1_000)} s until ${what}`);
   return answer;

@@ -110,13 +110,15 @@ export const everyFeature: Setup = {
   ],
 };
 
-/** Until forty requests in a row to each address are answered, and by the Pods of just these nodes. */
+/** Whether forty requests in a row are answered, and by the Pods of just these nodes. */
+export async function doPodsAnswer(address: string, answering: readonly NodeName[]): Promise<boolean> {
+  const seen = new Set((await ask(address, 40)).map(({ pod }) => pod.split("-")[0]));
+  return seen.symmetricDifference(new Set(answering)).size === 0;
+}
+
 export async function untilPodsAnswer(addresses: readonly string[], ...answering: NodeName[]): Promise<void> {
   for (const address of addresses)
-    await until(`the Pods of ${answering} answer at ${address}`, async () => {
-      const seen = new Set((await ask(address, 40)).map(({ pod }) => pod.split("-")[0]));
-      return seen.symmetricDifference(new Set(answering)).size === 0;
-    });
+    await until(`the Pods of ${answering} answer at ${address}`, () => doPodsAnswer(address, answering));
 }
 
 export async function untilAnnouncedBy(node: NodeName): Promise<void> {

@@ -12,6 +12,7 @@ import { Previews } from "./previews.ts";
 import { checkProofs } from "./proofs.ts";
 import { Metrics, Reports } from "./reports.ts";
 import { checkRoutes, watchSessions } from "./routes.ts";
+import { RecordedStarts } from "./starts.ts";
 import { checkVerdict } from "./verdict.ts";
 
 /** Status objects follow the network by this time. */
@@ -42,7 +43,10 @@ export class Invariants {
     watchClaims(world, this.addresses);
     watchLeader(world);
     watchSessions(world);
-    world.api.writeListeners.push(({ pod, method, path }) => {
+    const starts = new RecordedStarts();
+    world.api.writeListeners.push((write) => {
+      const { pod, method, path } = write;
+      if (starts.endsOne(write)) return;
       if (pod.startsWith("speaker")) this.#speakerWroteAtMs = world.scheduler.nowMs;
       const isMove =
         this.isDamping &&

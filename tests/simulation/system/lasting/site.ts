@@ -177,8 +177,10 @@ export class SimulatedSite implements Site {
 
   async startClient(): Promise<Client> {
     const lost = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
+    const deadPaths = structuredClone(lost);
     const timer = setInterval(() => {
       for (const service of this.#services) {
+        if (this.#traffic.hasDeadPath(service)) deadPaths[service.name].push(Date.now());
         if (this.user.isServed(service) && this.#traffic.connect(service)) continue;
         lost[service.name].push(Date.now());
         this.lan.scheduler.trace("client", `loses a request to ${service.name}`);
@@ -186,6 +188,7 @@ export class SimulatedSite implements Site {
     }, requestEveryMs);
     return {
       lost: async () => structuredClone(lost),
+      deadPaths: () => deadPaths,
       [Symbol.asyncDispose]: async () => clearInterval(timer),
     };
   }

@@ -112,6 +112,16 @@ export class Traffic {
     return hops[sourcePort % hops.length]?.eth0;
   }
 
+  /** Whether the router sends a share of the requests to a node with which it cannot exchange frames. */
+  hasDeadPath({ address, protocol }: WatchedService): boolean {
+    const { lan } = this.client;
+    const isDead = ({ eth0 }: Host): boolean => {
+      const gateway = this.router.host.cardIn(eth0.plug.subnet);
+      return lan.switchedShare(gateway, eth0) * lan.switchedShare(eth0, gateway) === 0;
+    };
+    return protocol !== "layer2" && this.router.nextHops(address).some(isDead);
+  }
+
   /** The card from which the client's packets reach a node's card. */
   lastHopTo({ plug }: Card): Card {
     return this.client.cardIn(plug.subnet) ?? this.router.host.cardIn(plug.subnet);

@@ -36,6 +36,7 @@ export interface Write {
   readonly method: string;
   readonly path: string;
   readonly status: number;
+  readonly body: string | null;
 }
 
 const delayMaxMs = 4_000;
@@ -108,7 +109,8 @@ export class Api {
     if (method === "PATCH" && this.#strikes("conflicts", pod, 0.5)) await this.#touch(path);
     const response = await this.server.fetch(new Request(url, init));
     this.scheduler.trace(pod, `${method} ${path} ${response.status}`);
-    for (const listener of this.writeListeners) listener({ pod, method, path, status: response.status });
+    const write = { pod, method, path, status: response.status, body: init.body };
+    for (const listener of this.writeListeners) listener(write);
     return this.#strikes("lost-answers", pod, 0.5) ? refusal(504, "Timeout") : response;
   }
 
