@@ -157,6 +157,9 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
       rules: [
+        "ct status assured accept",
+        // If an address moves while a client repeats its SYN, two nodes answer it. The client may have chosen the other answer.
+        `ct status seen-reply tcp flags & syn == 0 ${flow} @strays goto round`,
         ...acceptKnownConnections,
         `${ttl} ${checkHopLimit} ${ip} daddr @pools update @checks { ${flow} } accept`,
         `tcp flags & (syn | ack) != syn ${ip} daddr @pools goto round`,

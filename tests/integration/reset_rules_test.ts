@@ -195,6 +195,34 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       expect(await answer).toBe("A");
     });
 
+    test("finds its connection although this node has answered the same SYN", async () => {
+      const moved = { B: [{ address, forwardTo: { gateway: addressOf("A"), untilMs: inAnHour } }] };
+      await setRules({ round: "ABC", moved });
+      const loss = "chain loss { type filter hook postrouting priority 200; tcp flags & syn != 0 drop; }";
+      await on("B", "nft", `table ${ip} proxy { ${loss}; }`);
+      // The initial sequence numbers decide whether B's conntrack takes a segment for its own. It does so for half of the connections.
+      const program = `${import.meta.dir}/harness/traffic_child.ts`;
+      const clients = Array.from({ length: 8 }, () => new LineProcess(lan.namespace("client"), program));
+      const sendAll = () =>
+        Promise.all(
+          clients.map((each, at) => each.ask({ do: "tcp", flow: "", address, localPort: 62_000 + at })),
+        );
+      try {
+        await Promise.all(clients.map((each) => each.ask({ do: "close", flow: "" })));
+        const first = sendAll();
+        await eventually("B has answered each SYN", async () => {
+          const entries = await on("B", "conntrack", "-L", "-d", address, "-p", "tcp", "--state", "SYN_RECV");
+          return entries.match(/sport=6200\d/g)?.length === clients.length;
+        });
+        sendTo("A");
+        expect(await first).toEqual(clients.map(() => "A"));
+        sendTo("B");
+        for (const _ of [1, 2]) expect(await sendAll()).toEqual(clients.map(() => "A"));
+      } finally {
+        await Promise.all(clients.map((each) => each.end()));
+      }
+    });
+
     test("that no proxy translates makes one round, although the nodes route it to each other", async () => {
       // The rules of a counted address refuse this segment, but not a FIN.
       await setRules({ round: "BC", holdDownUntilMs: inAnHour, counted: [] });
