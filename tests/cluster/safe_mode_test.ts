@@ -47,7 +47,7 @@ onCluster("safe mode", everyFeature, () => {
     const enterAndLeave = async () => {
       await follow("Enter safe mode");
       await untilTables(["metallb_buckets", "metallb_egress", "metallb_paths"]);
-      const status = await untilSaid("status", /metallb_egress/);
+      const status = await untilSaid("status", /entered by 3 of 3 speakers.*metallb_egress/s);
       expect(status).not.toContain("metallb_resets");
       await untilHealthy();
       await expectSources(pods, egressSource);

@@ -13,8 +13,6 @@ const names = ["node1", "node2", "node3"];
 const macOf = (node: string) => `02:00:00:00:00:0${node.at(-1)}`;
 const ports = [{ name: "", protocol: "TCP", port: 80, nodePort: 30_080 }];
 
-/** The facts of a speaker of 0.1.0. */
-
 /** node1 among three nodes. The preferred one wins at layer 2, before node1. */
 function cluster({
   preferred = "node1",
