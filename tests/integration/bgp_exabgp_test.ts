@@ -158,10 +158,10 @@ describe.skipIf(reason !== undefined)(group, () => {
     await lab.router.end();
     for (const { name } of peers)
       await eventually("the loss", async () => (await lab.session(name)).state !== "Established");
+    // A hold time below ExaBGP's 9 s keeps the test short. It changes now, because ExaBGP can get stuck when a session restarts at once.
+    await lab.speaker.send({ do: "peers", peers: peers.map((peer) => ({ ...peer, holdTimeMs: 3_000 })) });
     await lab.startRouter((namespace) => new ExaBgp(namespace, configuration));
     await pathsInFreshExaBgp(2);
-    // ExaBGP's hold time is 9 s; our shorter one keeps the test short.
-    await lab.speaker.send({ do: "peers", peers: peers.map((peer) => ({ ...peer, holdTimeMs: 3_000 })) });
     for (const { name } of peers)
       await eventually("the hold time", async () => (await lab.session(name)).holdTimeMs === 3_000);
     lab.ip("router", "link", "set", "eth0", "down");

@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { eventually } from "../../support/eventually.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
@@ -7,12 +7,12 @@ const patienceMs = 30_000;
 
 describe.skipIf(lacking !== undefined)(`one announcer${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;
-  beforeAll(async () => {
+  // Each test has its own cluster, because two short outages of one node count as packet loss, which moves its addresses.
+  beforeEach(async () => {
     env = await FailoverEnvironment.start();
-  }, 90_000);
-  beforeEach(() => env.untilSettled(), 60_000);
-  afterEach(() => env?.cleanUp(), 30_000);
-  afterAll(() => env?.stop());
+    await env.untilSettled();
+  }, 150_000);
+  afterEach(() => env?.stop(), 30_000);
 
   test("after a partition one node answers, and announces itself again", async () => {
     const { address, announcer } = await env.serve("partitioned");
@@ -92,6 +92,5 @@ describe.skipIf(lacking !== undefined)(`one announcer${lacking ? ` (needs ${lack
       .since(since)
       .filter((frame) => frame.address === first.address && frame.by !== first.announcer);
     expect(others).toEqual([]);
-    await env.cluster.kubectl("delete", "deployment", "one", "two");
   }, 60_000);
 });
