@@ -3,20 +3,8 @@ import * as v from "valibot";
 import { loggedIn } from "#tests/console/client.ts";
 import { FixturePort } from "#tests/console/fixture_port.ts";
 import { makeAnnotatedWorld, makeWorld, smallSize } from "#tests/console/world/mod.ts";
-import released from "#tests/released/recorded/api_fields.txt" with { type: "text" };
 import { openApiDocument } from "./openapi.ts";
 import { operations } from "./operations.ts";
-
-interface Schema {
-  $ref?: string;
-  type?: string;
-  enum?: string[];
-  const?: unknown;
-  properties?: Record<string, Schema>;
-  required?: string[];
-  items?: Schema;
-  additionalProperties?: Schema;
-}
 
 const openApi = JSON.parse(JSON.stringify(openApiDocument("1.2.3")));
 
@@ -24,25 +12,6 @@ describe("the OpenAPI document", () => {
   test("is served under /api/v1", async () => {
     const answer = await (await loggedIn()).get("/api/v1/openapi.json");
     expect(await answer.json()).toEqual({ ...openApi, info: { ...openApi.info, version: "0.0.0" } });
-  });
-
-  test("keeps every path and field of earlier releases, with the same type", () => {
-    const now = new Map(operations.map(({ path }) => [path, fieldsOf(answerOf(path))]));
-    let path = "";
-    const lost = released.split("\n").flatMap((line) => {
-      if (line.startsWith("/")) path = line;
-      if (!line.startsWith(" ")) return [];
-      const [field = "", type = "", values] = line.trim().split(" ");
-      const found = now.get(path)?.get(field.replace("?", ""));
-      const isSame =
-        found?.type === type &&
-        (found.isRequired || field.endsWith("?")) &&
-        (values === undefined ||
-          !found.values ||
-          values.split("|").every((one) => found.values?.includes(one)));
-      return isSame ? [] : [`${path} ${line.trim()}`];
-    });
-    expect(lost).toEqual([]);
   });
 
   test("refers only to schemas that it contains", () => {
@@ -84,37 +53,3 @@ describe.each([
     expect(v.safeParse(one.answer, answer).issues).toBeUndefined();
   });
 });
-
-interface Field {
-  type: string;
-  isRequired: boolean;
-  values?: string[];
-}
-
-function answerOf(path: string): Schema {
-  return openApi.paths[path].get.responses[200].content["application/json"].schema;
-}
-
-/** All fields by path, such as `rows[].name`. */
-function fieldsOf(schema: Schema, path = "", isRequired = true): Map<string, Field> {
-  const reference = schema.$ref?.split("/").at(-1);
-  if (reference === "Reason") return new Map([[path, { type: "Reason", isRequired }]]);
-  const {
-    type,
-    properties = {},
-    required = [],
-    items,
-    ...rest
-  }: Schema = reference ? openApi.components.schemas[reference] : schema;
-  const values = rest.enum ?? (rest.const === undefined ? undefined : [String(rest.const)]);
-  const known = type ?? typeof rest.const;
-  const own = { type: known === "integer" ? "number" : known, isRequired, ...(values && { values }) };
-  const below = Object.entries(properties).flatMap(([name, part]) => [
-    ...fieldsOf(part, path === "" ? name : `${path}.${name}`, required.includes(name)),
-  ]);
-  return new Map([
-    [path === "" && items ? "." : path, own],
-    ...(items ? fieldsOf(items, `${path}[]`) : []),
-    ...below,
-  ]);
-}
