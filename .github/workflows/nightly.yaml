@@ -40,6 +40,8 @@ jobs:
             compare-two-racks,
             compare-edge-nodes,
             compare-hypervisor,
+            compare-one-server,
+            compare-three-servers,
             soak,
           ]
     # test.yaml explains this container.

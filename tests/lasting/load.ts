@@ -3,7 +3,7 @@ import { type Card, cardsIn, cardsOf, type Shape, speakersOf } from "../network/
 import { diceFor } from "./draw.ts";
 import { type Fault, faultKinds } from "./faults.ts";
 import type { Load } from "./site.ts";
-import { servicesOf, targetsOf } from "./workload.ts";
+import { directServicesOf, targetsOf } from "./workload.ts";
 
 /** TCP slows down when it loses packets, and a UDP stream offers this multiple of the link's rate. */
 const traffics = {
@@ -37,7 +37,7 @@ export function drawLoadRound(shape: Shape, seed: number, number: number, names 
   const name = dice.pick(names);
   if (name === "slow-links") {
     const service = dice.pick(
-      servicesOf(shape).filter(({ policy, isServedFromAll }) => policy === "Local" && !isServedFromAll),
+      directServicesOf(shape).filter(({ policy, isServedFromAll }) => policy === "Local" && !isServedFromAll),
     );
     return {
       name,
@@ -82,7 +82,7 @@ function loadsByDestination(shape: Shape): Load[][] {
   const own: Card = inPool.find(({ machine }) => machine === targetsOf(shape)[0]);
   const all = (destination: Partial<Load>, directions: string[], kinds = Object.values(traffics)): Load[] =>
     directions.flatMap((direction) => kinds.map((kind) => ({ ...destination, ...kind, direction })));
-  const ofServices = servicesOf(shape).map((service) => {
+  const ofServices = directServicesOf(shape).map((service) => {
     // Replies that start on several nodes would fill all their links.
     const hasOneSender = service.policy === "Local" && !service.isServedFromAll;
     if (service.protocol === "layer2")

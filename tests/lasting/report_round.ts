@@ -9,7 +9,7 @@ import { outagesAgree, type Reading, statesAgree } from "./report_rules.ts";
 import { lossesSince, type Result, untilHealthy } from "./round.ts";
 import { type Network, warningsOf } from "./rules.ts";
 import type { Settings, Site } from "./site.ts";
-import { servicesOf, type WatchedService } from "./workload.ts";
+import { directServicesOf, servicesOf, type WatchedService } from "./workload.ts";
 
 export interface ReportRound {
   readonly fault?: Fault;
@@ -40,7 +40,10 @@ export function drawReportRound(
     name in mistakes ? "errors" : "faults",
   );
   const fault = drawRound(shape, dice.between(1, 1e9), number, faults);
-  const mistake = errors.length > 0 && { name: dice.pick(errors), service: dice.pick(servicesOf(shape)) };
+  const mistake = errors.length > 0 && {
+    name: dice.pick(errors),
+    service: dice.pick(directServicesOf(shape)),
+  };
   if (!fault || !mistake) return fault ? { fault } : mistake ? { mistake } : undefined;
   return dice.pick([{ fault }, { fault }, { fault }, { mistake }, { mistake }, { fault, mistake }]);
 }

@@ -78,17 +78,16 @@ async function playFault(site: Site, client: Client, network: rules.Network, fau
   const repair = await site.damage(fault.damage);
   const faultAt = Date.now();
   try {
-    const unnamed = await untilNone(reportedSeconds * 1_000, async () =>
-      rules.statusNames(await site.status(), fault),
-    );
-    await Bun.sleep(Math.max(0, faultAt + reportedSeconds * 1_000 - Date.now()));
-    const disagreements = await compareStatus(site, client);
+    // `metallb status` needs an API server, as kubectl does.
+    const untrue = rules.leavesApi(network.shape, fault)
+      ? await judgeStatus(site, client, network, fault, faultAt)
+      : [];
     await Bun.sleep(Math.max(0, faultAt + quietSeconds * 1_000 - Date.now()));
     const unrest = await watchQuiet(site, site.quietMs, faultPromises[fault.name].keepsWriting);
     const lost = await client.lost();
     const late = rules.servicesAnswer(network, fault, faultAt, lost);
     return {
-      violations: [...late, ...unnamed, ...disagreements, ...unrest],
+      violations: [...late, ...untrue, ...unrest],
       losses: lossesSince(faultAt, lost),
     };
   } finally {
@@ -119,10 +118,21 @@ async function playOperation(
   return { violations, losses: lossesSince(startedAt, before) };
 }
 
-async function compareStatus(site: Site, client: Client): Promise<string[]> {
+/** Rule 2. */
+async function judgeStatus(
+  site: Site,
+  client: Client,
+  { shape }: rules.Network,
+  fault: Fault,
+  faultAt: number,
+): Promise<string[]> {
+  const unnamed = await untilNone(reportedSeconds * 1_000, async () =>
+    rules.statusNames(await site.status(), fault),
+  );
+  await Bun.sleep(Math.max(0, faultAt + reportedSeconds * 1_000 - Date.now()));
   const status = await site.status();
   const until = Date.now() - decidedMs;
-  return rules.statusAgrees(status, await client.lost(), until - comparedMs, until);
+  return [...unnamed, ...rules.statusAgrees(shape, status, await client.lost(), until - comparedMs, until)];
 }
 
 /** Waits until no request fails and `status` has no warning, and otherwise says what is wrong. */

@@ -3,11 +3,11 @@
  * from the manual's table, and never ask the product what it could have done.
  */
 import { faultPromises, fullNodeSeconds, type StepName, stepPromises } from "#tools/promises.ts";
-import { type RouterTraits, racksOf, type Shape } from "../network/shapes.ts";
+import { type RouterTraits, racksOf, type Shape, serversOf } from "../network/shapes.ts";
 import type { Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
 import { requestEveryMs, type Settings, type Status } from "./site.ts";
-import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
+import { callerOf, entriesFor, innerServicesOf, servicesOf, type WatchedService } from "./workload.ts";
 
 export interface Network {
   readonly shape: Shape;
@@ -22,6 +22,28 @@ function couldBeServed(shape: Shape, { protocol }: WatchedService, without: read
   return entriesFor(shape, protocol).some((node) => !without.includes(node));
 }
 
+/** Whether a majority of the servers still works, without which there is no API. */
+export function leavesApi(shape: Shape, { name, nodes }: Fault): boolean {
+  const servers = serversOf(shape);
+  const sparesServers = ["no-gateway", "packet-loss", "main-thread"].includes(name);
+  return sparesServers || 2 * servers.filter((server) => nodes.includes(server)).length < servers.length;
+}
+
+function untilDone({ hasFullNodes }: Round, work: keyof typeof fullNodeSeconds, seconds: number): number {
+  return hasFullNodes && seconds > 0 ? seconds + fullNodeSeconds[work] : seconds;
+}
+
+function hitsFirstCard({ card }: Fault): boolean {
+  return !card || card.name === "eth0";
+}
+
+/** For how long the manual allows the healthy nodes to send requests to the faulty node's Pods. */
+function secondsUntilPodsAvoided(shape: Shape, fault: Fault & Round): number {
+  // Within one subnet, the nodes reach each other's Pods without the gateway.
+  const hitsPods = hitsFirstCard(fault) && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
+  return hitsPods ? untilDone(fault, "failover", faultPromises[fault.name].pods) : 0;
+}
+
 /** For how long the manual allows the Service's requests to fail. */
 export function promisedSeconds(
   { shape, router }: Network,
@@ -29,20 +51,15 @@ export function promisedSeconds(
   service: WatchedService,
 ): number {
   if (!couldBeServed(shape, service, fault.nodes)) return Infinity;
-  const hitsFirstCard = !fault.card || fault.card.name === "eth0";
-  const row = fault.name === "cannot-receive" && !hitsFirstCard ? "no-vlan" : fault.name;
-  const { layer2, bgp, pods, handsOver } = faultPromises[row];
-  // Within one subnet, the nodes reach each other's Pods without the gateway.
-  const hitsPods = hitsFirstCard && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
-  const until = (work: keyof typeof fullNodeSeconds, seconds: number): number =>
-    fault.hasFullNodes && seconds > 0 ? seconds + fullNodeSeconds[work] : seconds;
-  const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? until("failover", pods) : 0;
+  const row = fault.name === "cannot-receive" && !hitsFirstCard(fault) ? "no-vlan" : fault.name;
+  const { layer2, bgp, handsOver } = faultPromises[row];
+  const untilPodsAvoided = service.policy === "Cluster" ? secondsUntilPodsAvoided(shape, fault) : 0;
   if (service.isBusy && fault.name === "packet-loss") return Infinity;
   if (service.protocol === "layer2")
-    return Math.max(until(handsOver ? "handover" : "failover", layer2), untilPodsAvoided);
-  if (!hitsFirstCard) return 0;
+    return Math.max(untilDone(fault, handsOver ? "handover" : "failover", layer2), untilPodsAvoided);
+  if (!hitsFirstCard(fault)) return 0;
   const detection = router.hasBfd ? 1 : router.holdSeconds;
-  return Math.max(until("failover", bgp * detection), untilPodsAvoided);
+  return Math.max(untilDone(fault, "failover", bgp * detection), untilPodsAvoided);
 }
 
 /** Rule 1: while a fault lasts, a Service that a healthy node could serve answers within the promised time. */
@@ -52,18 +69,34 @@ export function servicesAnswer(
   faultAt: number,
   lost: Lost,
 ): string[] {
-  return servicesOf(network.shape).flatMap((service) => {
-    const promised = promisedSeconds(network, fault, service);
-    const seconds = (Math.max(...lost[service.name]) - faultAt) / 1_000;
+  const { shape } = network;
+  // The manual promises nothing to a Pod on a faulty node.
+  const inner = fault.nodes.includes(callerOf(shape)) ? [] : innerServicesOf(shape);
+  const promises = [
+    ...servicesOf(shape).map((service) => ({
+      ...service,
+      promised: promisedSeconds(network, fault, service),
+    })),
+    ...inner.map(({ name }) => ({ name, promised: secondsUntilPodsAvoided(shape, fault) })),
+  ];
+  return promises.flatMap(({ name, promised }) => {
+    const seconds = (Math.max(...lost[name]) - faultAt) / 1_000;
     if (seconds <= promised) return [];
-    return `rule 1: ${service.name} lost a request ${seconds.toFixed(1)} s after the fault, and the manual promises ${promised} s`;
+    return `rule 1: ${name} lost a request ${seconds.toFixed(1)} s after the fault, and the manual promises ${promised} s`;
   });
 }
 
-/** Rule 2: `status` agrees with what the client has seen from `since` to `until`. */
-export function statusAgrees(status: Status, lost: Lost, since: number, until: number): string[] {
-  const shares = Object.values(lost).map(
-    (times) => (times.filter((at) => at >= since && at < until).length * requestEveryMs) / (until - since),
+/** Rule 2: `status` agrees with what the client has seen from `since` to `until`. It counts only LoadBalancer Services. */
+export function statusAgrees(
+  shape: Shape,
+  status: Status,
+  lost: Lost,
+  since: number,
+  until: number,
+): string[] {
+  const shares = servicesOf(shape).map(
+    ({ name }) =>
+      (lost[name].filter((at) => at >= since && at < until).length * requestEveryMs) / (until - since),
   );
   const answered = shares.filter((share) => share === 0).length;
   const alive = shares.filter((share) => share < 0.9).length;
@@ -92,18 +125,17 @@ export function stepIsHarmless(
   broken: Readonly<Record<string, number>>,
 ): string[] {
   const { breaks } = stepPromises[step];
-  return servicesOf(shape)
-    .filter((service) => !isDrained || couldBeServed(shape, service, [node]))
-    .flatMap(({ name, protocol }) => {
-      const crossesSubnets = protocol === "bgp" && racksOf(shape).length > 1;
-      const mayBreak = breaks === "evicted" || (breaks === "between-subnets" && crossesSubnets);
-      return [
-        failed[name] > 0 && `rule 3: the step ${step} failed ${failed[name]} requests to ${name}`,
-        broken[name] > 0 &&
-          !mayBreak &&
-          `rule 3: the step ${step} broke ${broken[name]} connections to ${name}`,
-      ].filter(Boolean);
-    });
+  const served = servicesOf(shape).filter((service) => !isDrained || couldBeServed(shape, service, [node]));
+  return [...served, ...innerServicesOf(shape)].flatMap(({ name, protocol }) => {
+    const crossesSubnets = protocol === "bgp" && racksOf(shape).length > 1;
+    const mayBreak = breaks === "evicted" || (breaks === "between-subnets" && crossesSubnets);
+    return [
+      failed[name] > 0 && `rule 3: the step ${step} failed ${failed[name]} requests to ${name}`,
+      broken[name] > 0 &&
+        !mayBreak &&
+        `rule 3: the step ${step} broke ${broken[name]} connections to ${name}`,
+    ].filter(Boolean);
+  });
 }
 
 /** Rule 4: addresses have stopped moving, and the product writes nothing. */

@@ -14,7 +14,7 @@ export interface Drop {
 
 /** What a fault does to the machines and the switches. */
 export interface Damage {
-  /** The nodes without power. */
+  /** The nodes without power. A server's etcd, API server and kube-controller-manager end too, and start again at the repair. */
   readonly off?: readonly string[];
   /** The ports without a carrier. */
   readonly unplugged?: readonly string[];
@@ -81,9 +81,15 @@ export interface User {
   stopWorkload(how: "scale" | "delete"): Promise<() => Promise<unknown>>;
 }
 
-/** A client that opens a new connection to each Service every {@link requestEveryMs}. */
+/**
+ * A client that opens a new connection to each LoadBalancer Service (`servicesOf`) every {@link requestEveryMs}. A Pod on the node
+ * `callerOf` sends a request to each cluster IP (`innerServicesOf`) as often, except while that node has no power.
+ */
 export interface Client extends AsyncDisposable {
-  /** When each failed request has begun, by the name of the Service. A request fails if it needs a retransmission. */
+  /**
+   * When each failed request has begun, by the name of the Service of either kind. A request fails if it needs a retransmission,
+   * or if the ingress answers with an error.
+   */
   lost(): Promise<Record<string, number[]>>;
   /**
    * When the router has had a next hop for each Service that passes no packet. Ten requests a second can all miss one path of eight.
@@ -127,9 +133,11 @@ export interface Site {
   startClient(): Promise<Client>;
   /**
    * Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. With "resets",
-   * a connection that only stalls does not count, because a full link stalls some with any load balancer.
+   * a connection that only stalls does not count, because a full link stalls some with any load balancer. The calling Pod holds
+   * connections to the cluster IPs with TCP too. A connection through the ingress also breaks if the ingress answers with an error.
    */
   holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>>;
+  /** The command asks a server that works. If there is none, the result has an exit code other than 0, and no Services or problems. */
   status(): Promise<Status>;
   /** `status`, and the `health` that `metallb explain --json` gives each Service, by its name. */
   states(): Promise<States>;

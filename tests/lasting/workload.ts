@@ -1,10 +1,18 @@
-/** The Services and the configuration of the rounds with lasting faults. Every node has one Pod with the label `app: web`. */
+/**
+ * The Services and the configuration of the rounds with lasting faults. Every node has one Pod with the label `app: web`.
+ *
+ * Where nodes run the control plane, every node also has a Pod of the ingress (`app: traefik`, port 80) and one of the cluster's DNS
+ * (`app: dns`, UDP port 53). The ingress passes each request directly to a Pod that the EndpointSlice of {@link backend} lists as ready.
+ * A drain evicts these Pods as it does the workload's. The site creates all Pods, and {@link objectsOf} has their Services.
+ */
 import { electionOrder } from "../e2e/support/election_order.ts";
 import {
   addressesIn,
   type ByFamily,
   cardsIn,
   cardsOf,
+  hasServersOnNodes,
+  nodesOf,
   type RouterTraits,
   racksOf,
   type Shape,
@@ -20,7 +28,36 @@ export interface WatchedService {
   readonly isServedFromAll?: boolean;
   /** The Service gets ordinary traffic, so its address stays on a card that loses packets. */
   readonly isBusy?: boolean;
+  /** The Service selects the Pods of the ingress, and not those of the workload. */
+  readonly isIngress?: boolean;
 }
+
+/** A Service in the namespace `default` that has only a cluster IP. A Pod on the node {@link callerOf} calls it. */
+export interface InnerService {
+  readonly name: string;
+  readonly address: string;
+  /** A request is one HTTP request on a new connection, or else one DNS query from a new source port, which is not repeated. */
+  readonly transport: "TCP" | "UDP";
+  readonly port: number;
+  /** The label `app` of its Pods. */
+  readonly app: string;
+}
+
+export const ingressApp = "traefik";
+export const backend: InnerService = {
+  name: "backend",
+  address: "10.96.0.80",
+  transport: "TCP",
+  port: 80,
+  app: "web",
+};
+export const dns: InnerService = {
+  name: "dns",
+  address: "10.96.0.53",
+  transport: "UDP",
+  port: 53,
+  app: "dns",
+};
 
 const routedAddress = "203.0.113.10";
 const poolHosts = { first: 101, last: 250 };
@@ -36,6 +73,16 @@ export function targetsOf(shape: Shape): string[] {
   return entriesFor(shape, "layer2").slice(0, 2);
 }
 
+/** The node of the Pod that calls the cluster IPs. No planned operation concerns it. */
+export function callerOf(shape: Shape): string {
+  return nodesOf(shape).at(-1);
+}
+
+export function innerServicesOf(shape: Shape): InnerService[] {
+  return hasServersOnNodes(shape) ? [backend, dns] : [];
+}
+
+/** The LoadBalancer Services, which the client calls. */
 export function servicesOf(shape: Shape): WatchedService[] {
   const hosts = Array.from({ length: poolHosts.last - poolHosts.first + 1 }, (_, at) => poolHosts.first + at);
   const wonBy = (node: string, family: keyof ByFamily): string[] =>
@@ -43,6 +90,13 @@ export function servicesOf(shape: Shape): WatchedService[] {
       .map((host) => addressesIn(shape.poolSubnet, host)[family])
       .filter((address) => electionOrder(address, speakersOf(shape))[0] === node);
   const [first, second = first] = targetsOf(shape);
+  const ingress: WatchedService = {
+    name: "ingress",
+    address: wonBy(first, "ipv4")[3],
+    protocol: "layer2",
+    policy: "Cluster",
+    isIngress: true,
+  };
   return [
     {
       name: "cluster",
@@ -61,7 +115,13 @@ export function servicesOf(shape: Shape): WatchedService[] {
       isServedFromAll: true,
     },
     { name: "routed", address: routedAddress, protocol: "bgp", policy: "Cluster" },
+    ...(hasServersOnNodes(shape) ? [ingress] : []),
   ];
+}
+
+/** The LoadBalancer Services that select the workload's Pods. Only they get load, and suffer a user's mistakes. */
+export function directServicesOf(shape: Shape): WatchedService[] {
+  return servicesOf(shape).filter(({ isIngress }) => !isIngress);
 }
 
 /** The labels that a Node needs. The speakers' DaemonSet selects `speaker: "true"`. */
@@ -108,11 +168,12 @@ export function objectsOf(
     ...(router.hasBfd ? [configObject("BFDProfile", "usual", {})] : []),
     ...racksOf(shape).map(peerOf),
     ...servicesOf(shape).map((service) => serviceObject(service, morePorts)),
+    ...innerServicesOf(shape).map(innerServiceObject),
   ];
 }
 
 export function serviceObject(
-  { name, address, policy, isServedFromAll }: WatchedService,
+  { name, address, policy, isServedFromAll, isIngress }: WatchedService,
   morePorts: readonly object[] = [],
 ): object {
   const annotations = {
@@ -122,13 +183,27 @@ export function serviceObject(
   return {
     apiVersion: "v1",
     kind: "Service",
-    metadata: { name, namespace: "default", annotations },
+    metadata: {
+      name,
+      namespace: "default",
+      annotations,
+      ...(isIngress && { labels: { "app.kubernetes.io/name": ingressApp } }),
+    },
     spec: {
       type: "LoadBalancer",
       ipFamilies: [address.includes(":") ? "IPv6" : "IPv4"],
       externalTrafficPolicy: policy,
-      selector: { app: "web" },
-      ports: [{ name: "http", port: 80 }, ...morePorts],
+      selector: { app: isIngress ? ingressApp : "web" },
+      ports: [{ name: "http", port: 80 }, ...(isIngress ? [] : morePorts)],
     },
+  };
+}
+
+function innerServiceObject({ name, address, transport, port, app }: InnerService): object {
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name, namespace: "default" },
+    spec: { clusterIP: address, selector: { app }, ports: [{ name, port, protocol: transport }] },
   };
 }

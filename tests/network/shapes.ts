@@ -13,12 +13,15 @@ export interface Switch {
 }
 
 export interface Machine {
+  /** The admin works on the machine `control`. It also runs the control plane, unless nodes do. */
   readonly role: "router" | "control" | "client" | "node";
   /** The last part of each of its addresses. */
   readonly host: number;
   /** The switches of eth0, eth1 and so on. The default route, the Pod network and BGP use eth0. */
   readonly cards: readonly string[];
   readonly hasSpeaker?: boolean;
+  /** The node also runs etcd, an API server and kube-controller-manager, which fail with it. */
+  readonly isServer?: boolean;
 }
 
 export interface Shape {
@@ -38,20 +41,23 @@ export interface RouterTraits {
 }
 
 interface Outline {
-  /** The switches besides `lan`, which carries subnet 1 and has the control plane. */
+  /** The switches besides `lan`, which carries subnet 1 and has the machine `control`. */
   readonly switches?: Shape["switches"];
   /** The cards of node1, node2 and so on. */
   readonly nodes: readonly (readonly string[])[];
   /** How many of the first nodes run a speaker. */
   readonly speakers?: number;
+  /** How many of the first nodes run the control plane. */
+  readonly servers?: number;
   readonly client?: string;
   readonly poolSubnet?: number;
 }
 
-/** Adds the router, which has the first address of every subnet, the control plane and the client. */
+/** Adds the router, which has the first address of every subnet, the machine `control` and the client. */
 function shapeOf({
   nodes,
   speakers = nodes.length,
+  servers = 0,
   client = "lan",
   poolSubnet = 1,
   ...outline
@@ -67,7 +73,13 @@ function shapeOf({
     client: { role: "client", host: 100, cards: [client] },
   };
   for (const [at, cards] of nodes.entries())
-    machines[`node${at + 1}`] = { role: "node", host: 11 + at, cards, hasSpeaker: at < speakers };
+    machines[`node${at + 1}`] = {
+      role: "node",
+      host: 11 + at,
+      cards,
+      hasSpeaker: at < speakers,
+      isServer: at < servers,
+    };
   return { switches, machines, poolSubnet };
 }
 
@@ -97,6 +109,8 @@ export const shapes = {
     switches: { guests: { subnet: 1, uplink: "lan" } },
     nodes: [...times(3, "guests"), ...times(5, "lan")],
   }),
+  "one-server": shapeOf({ nodes: times(3, "lan"), servers: 1 }),
+  "three-servers": shapeOf({ nodes: times(3, "lan"), servers: 3 }),
 } satisfies Record<string, Shape>;
 
 export type ShapeName = keyof typeof shapes;
@@ -145,6 +159,16 @@ export function nodesOf({ machines }: Shape): string[] {
 
 export function speakersOf(shape: Shape): string[] {
   return nodesOf(shape).filter((node) => shape.machines[node].hasSpeaker);
+}
+
+/** The machines that run etcd, an API server and kube-controller-manager: some nodes, or else the machine `control`. */
+export function serversOf(shape: Shape): string[] {
+  const nodes = nodesOf(shape).filter((node) => shape.machines[node].isServer);
+  return nodes.length > 0 ? nodes : ["control"];
+}
+
+export function hasServersOnNodes(shape: Shape): boolean {
+  return !serversOf(shape).includes("control");
 }
 
 /** The subnets of the nodes' first cards. Each is a rack, with a BGPPeer of its own. */
