@@ -16,6 +16,5 @@ export function speakerAuth(client: Pick<KubeClient, "review">, namespace: strin
   return {
     readers: new TokenReviewer(client, { ...options, isAllowed: mayListServices }),
     probers: new TokenReviewer(client, { ...options, isAllowed: mayProbe }),
-    controller: new TokenReviewer(client, { ...options, isAllowed: isController }),
   };
 }

@@ -17,28 +17,27 @@ export interface SpeakerAuth {
   readonly readers: AuthPort;
   /** The controller, and those who may start a probe in the console. */
   readonly probers: AuthPort;
-  /** Only the controller. */
-  readonly controller: AuthPort;
 }
 
 const tokenCommand = shell`kubectl create token ACCOUNT --audience=${speakerAudience}`;
+const wrongToken = `has sent a token for the API server over plain HTTP. Use kubectl port-forward, or a token from ${tokenCommand}`;
 const lacks = {
   readers: "may not list Services in all namespaces, which is what is shown here",
   probers: "may create neither IPAddressPools nor pods/proxy in the speaker's namespace",
-  controller: `has sent a token for the API server over plain HTTP. Use kubectl port-forward, or a token from ${tokenCommand}`,
 };
 
 /** Lets a request pass only if its token belongs to one of `allowed`. */
-export function allowOnly(allowed: "readers" | "probers", auth: SpeakerAuth): MiddlewareHandler {
-  const [usual, ofController] = [new TokenCheck(auth[allowed]), new TokenCheck(auth.controller)];
+export function allowOnly(allowed: keyof SpeakerAuth, auth: SpeakerAuth): MiddlewareHandler {
+  const tokens = new TokenCheck(auth[allowed]);
   return async (c, next) => {
+    const result = await checkBearer(c, tokens, Date.now());
+    if (!result || !(result.ok || result.why === "forbidden")) return refuseJson(c, result);
     const token = bearerToken(c.req.header("Authorization")) ?? "";
-    // A controller of 0.9.0 sends its token for the API server whatever the answer is, and needs the reports during an update.
-    const group = isSpeakerToken(token) || isOnThisNode(remoteAddress(c)) ? allowed : "controller";
-    const result = await checkBearer(c, group === allowed ? usual : ofController, Date.now());
-    if (result?.ok) return await next();
-    if (result?.why !== "forbidden") return refuseJson(c, result);
-    return c.json({ error: `${result.username} ${lacks[group]}` }, 403);
+    const { username } = result.ok ? result.identity : result;
+    if (!isSpeakerToken(token) && !isOnThisNode(remoteAddress(c)))
+      return c.json({ error: `${username} ${wrongToken}` }, 403);
+    if (!result.ok) return c.json({ error: `${username} ${lacks[allowed]}` }, 403);
+    return await next();
   };
 }
 

@@ -36,7 +36,7 @@ function start() {
       });
     },
     sourceOf: (pod) => (pod === "fd00::5" ? "fd00:1::200" : undefined),
-    auth: { readers: new FixtureAuth(), probers: new FixtureAuth(), controller: new FixtureAuth() },
+    auth: { readers: new FixtureAuth(), probers: new FixtureAuth() },
     metrics: registryMetrics(new Registry()),
     probe: async (request) => (request ? { status: 200, body: { request } } : { status: 422, body: {} }),
   });

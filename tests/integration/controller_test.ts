@@ -277,7 +277,7 @@ describe("controller on a sandbox API", () => {
       waitForChange: async (_after, timeoutMs) => {
         await Promise.race([wake.promise, Bun.sleep(timeoutMs)]);
       },
-      auth: { readers: everybody, probers: everybody, controller: everybody },
+      auth: { readers: everybody, probers: everybody },
       metrics: { contentType: () => "text/plain", render: async () => "" },
     });
     const speaker = await serve(app, { hostname: "127.0.7.1", port: 7472 });

@@ -79,7 +79,7 @@ test.each([
     expect(await statuses(tokenOf(account, apiAudience), address)).toEqual(expected);
 });
 
-test.each(["metallb-system/viewer", "metallb-system/admin", "default/root"])(
+test.each(["metallb-system/controller", "metallb-system/viewer", "metallb-system/admin", "default/root"])(
   "the token of %s for the API server is refused on the network, with advice",
   async (account) => {
     for (const answer of await ask(tokenOf(account, apiAudience), "192.0.2.7")) {
@@ -88,10 +88,6 @@ test.each(["metallb-system/viewer", "metallb-system/admin", "default/root"])(
     }
   },
 );
-
-test("a controller of 0.9.0 is served during an update", async () => {
-  expect(await statuses(tokenOf("metallb-system/controller", apiAudience), "192.0.2.7")).toEqual([200, 200]);
-});
 
 test("a token for another audience, or with a wrong signature, is not valid", async () => {
   const forged = tokenOf("metallb-system/controller", speakerAudience).replace(/[^.]+$/, "AAAA");
