@@ -1,7 +1,7 @@
 # syntax=docker/dockerfile:1
 # The image by a container engine: the same files as `./run image` makes, laid out by the same code. For both architectures:
 #
-#   docker buildx build --platform linux/amd64,linux/arm64 --tag "$REGISTRY/metallb-ts:0.10.0" --push .
+#   docker buildx build --platform linux/amd64,linux/arm64 --tag "$REGISTRY/metallb-ts:0.11.0" --push .
 #
 # The first stage runs on the machine's own architecture and compiles for the other: nothing is emulated.
 
@@ -22,5 +22,5 @@ USER 65534:65534
 WORKDIR /
 ENTRYPOINT ["/usr/bin/metallb"]
 LABEL org.opencontainers.image.title="metallb-ts" \
-      org.opencontainers.image.version="0.10.0" \
+      org.opencontainers.image.version="0.11.0" \
       org.opencontainers.image.licenses="Apache-2.0"

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { must } from "../support/run.ts";
 import { temporaryDirectory } from "../support/temporary.ts";
 
-/** Release 0.9.0, beside which today's program must work. */
-export const previousRelease = "beda2d0a4dddac5d7bf3f11a2a28350b3aad565c";
+/** Release 0.10.0, beside which today's program must work. */
+export const previousRelease = "b5360a5674fa879076b4f600c5302944796b8f2f";
 /** The second build of 0.1.0, which was the first to write the history file and the pools' annotations in today's formats. */
 export const firstStoringRelease = "104f22a43809724c392b1df44b1a9988e80a5742";
 

@@ -141,20 +141,10 @@ function untilSettled(expected?: Map<string, string>): Promise<Map<string, strin
     const shown = new Map(
       leaders.flatMap((row) => (row.nodes.length > 0 ? [[row.address, row.nodes.join()]] : [])),
     );
-    const unread = await unreadNodes();
-    expect(shown).toEqual(new Map(announced.filter(([, node]) => !unread.includes(node))));
+    expect(shown).toEqual(announcers);
     return announcers;
   };
   return eventually("speakers and controller agree", look, waitMs, 200);
-}
-
-/** A controller of today cannot read the speakers of a release before 0.10.0, which accept only its token for the API server. */
-async function unreadNodes(): Promise<string[]> {
-  const leader = (await mixed.running("controller")).find(({ isLeader }) => isLeader);
-  if (leader?.version !== "today") return [];
-  return (await mixed.running("speaker")).flatMap(({ version, station }) =>
-    version === "today" ? [] : station,
-  );
 }
 
 function controllerPods(): Promise<{ leader: string; standby: string }> {

@@ -92,7 +92,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: controller
-          image: localhost/metallb-ts:0.10.0
+          image: localhost/metallb-ts:0.11.0
           args: [controller, --shadow]
           env:
             - name: METALLB_POD_NAME

@@ -31,7 +31,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: controller
-          image: localhost/metallb-ts:0.10.0
+          image: localhost/metallb-ts:0.11.0
           imagePullPolicy: IfNotPresent
           terminationMessagePath: /dev/termination-log
           terminationMessagePolicy: FallbackToLogsOnError

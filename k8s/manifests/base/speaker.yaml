@@ -30,7 +30,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: speaker
-          image: localhost/metallb-ts:0.10.0
+          image: localhost/metallb-ts:0.11.0
           imagePullPolicy: IfNotPresent
           terminationMessagePath: /dev/termination-log
           terminationMessagePolicy: FallbackToLogsOnError

@@ -2727,7 +2727,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.10.0
+        image: localhost/metallb-ts:0.11.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -2874,7 +2874,7 @@ spec:
           value: memberlist
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
-        image: localhost/metallb-ts:0.10.0
+        image: localhost/metallb-ts:0.11.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3

@@ -2787,7 +2787,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.10.0
+        image: localhost/metallb-ts:0.11.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -3016,7 +3016,7 @@ spec:
           value: "true"
         - name: METALLB_DRAIN_ON_CORDON
           value: "true"
-        image: localhost/metallb-ts:0.10.0
+        image: localhost/metallb-ts:0.11.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
