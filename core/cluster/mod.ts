@@ -88,7 +88,14 @@ export {
 } from "./speaker_reports.ts";
 export { isSpeakerToken, speakerAudience, unverifiedClaims } from "./speaker_token.ts";
 export { ClusterState, graceMs, noConfig, type ServiceRecord, type ServiceStatus } from "./state.ts";
-export { canBeSteered } from "./steered_services.ts";
+export {
+  canBeSteered,
+  canBeSteeredInside,
+  isIngress,
+  type SteeringStart,
+  steeringInside,
+  steeringOutside,
+} from "./steered_services.ts";
 export { hasStoppedPolling, pollingFeature } from "./stopped_polling.ts";
 export { trafficStepMs } from "./traffic_history.ts";
 export {

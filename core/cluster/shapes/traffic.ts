@@ -46,6 +46,12 @@ export const netAdminSchema = about(
     avoidsDeadNodes: v.optional(
       about("It sends no connection to the Pods of a dead node, unless its rules fail", v.literal(true)),
     ),
+    avoidsInsideCluster: v.optional(
+      about(
+        "It avoids these Pods also for cluster IPs and for the connections of an ingress",
+        v.literal(true),
+      ),
+    ),
     problem: v.optional(about("Why its nftables rules are not in place", text)),
     deadPodsError: v.optional(
       about("Why its kernel refuses the rules that avoid the Pods of a dead node", text),

@@ -115,6 +115,13 @@ export const serviceAnnotations = {
       ko: "노드 장애 동안 서비스가 중단되어도 된다고 선언합니다. 장애 예측이 이 서비스에는 조치를 제안하지 않습니다",
     },
   }),
+  ingress: annotation("ingress", {
+    value: flag("annotation.flag"),
+    help: {
+      en: "Says whether the Pods of this LoadBalancer Service are [an ingress](dead_nodes.md#ingresses), whose connections may be redirected from a dead Pod to another one. If this annotation is not set, the Service's labels decide",
+      ko: "이 LoadBalancer 서비스의 파드가 [인그레스](dead_nodes.md#인그레스)인지 지정합니다. 인그레스가 다운된 파드에 맺는 연결은 다른 파드로 보낼 수 있습니다. 이 애너테이션이 없으면 서비스의 레이블로 판단합니다",
+    },
+  }),
   ignoreLoadBalancerIp: annotation("ignore-load-balancer-ip", {
     value: flag("annotation.flag"),
     help: {
