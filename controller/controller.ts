@@ -1,7 +1,7 @@
 /** Starts and stops the controller process. */
 import { hostname } from "node:os";
 import { createLogger } from "#io/mod.ts";
-import { type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
+import { ApiRoute, type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
 import { type Probes, startWithProbes } from "#server/controller/mod.ts";
 import { ApiWatch } from "./api_watch.ts";
 import type { Context } from "./context.ts";
@@ -68,8 +68,10 @@ async function start(
   metrics.watchFeatures(features);
   const apiWatch = new ApiWatch(runtime, loop);
   metrics.watchContact(apiWatch.contact);
+  const route = new ApiRoute(runtime);
   const connection = await connect({
     clock,
+    route,
     contact: apiWatch.contact,
     observe: (verb, resource, code, seconds) =>
       metrics.apiDuration.observe({ verb, resource, code }, seconds),
@@ -91,7 +93,7 @@ async function start(
   const watching: Context = { ...api, caches, loop, credentials: connection.credentials };
   const context: ControllerContext = {
     ...watching,
-    ...{ options, podName, connection, leadership, metrics, apiWatch, features },
+    ...{ options, podName, connection, route, leadership, metrics, apiWatch, features },
     lasting: new LastingData(runtime, options.historyFile),
     webhooks: createWebhookServer({ ...watching, options, metrics, features }),
   };

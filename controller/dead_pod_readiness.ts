@@ -4,7 +4,6 @@
  * and log messages say "mark a Pod" for setting it NotReady.
  */
 import { type ClusterState, isSafeMode } from "#core/cluster/mod.ts";
-import { apiService } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import {
   type ChosenPod,
@@ -19,7 +18,6 @@ import {
 import { reason, reasonText } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import {
-  type Connection,
   daemonSetView,
   EventRecorder,
   hasCode,
@@ -44,8 +42,6 @@ const writeLimitMs = 1_500;
 
 export interface ReadinessDependencies {
   readonly podName: string;
-  /** Creates a client that reaches the API server at a given address and port. */
-  readonly clientOfApiServer: Connection["through"];
   /** Whether anything answers at a speaker's address right now. The speakers' reports may be late. */
   isHostAnswering(address: string): Promise<boolean>;
   /** Runs the task that restores the Pods' readiness, with a runtime that outlasts this object. */
@@ -119,9 +115,8 @@ export class DeadPodReadiness {
 
   /** Checks the node repeatedly and sets its Pods NotReady. Resolves with true if its kubelet turns out to be alive. */
   async #setNotReadyUntilAlive(death: NodeDeath<StoredPod>, signal: AbortSignal): Promise<boolean> {
-    const { clock, log } = this.context;
+    const { client, clock, log } = this.context;
     const { node } = death;
-    const client = this.#liveApiClient(this.#deaths.nodes);
     for (let failures = 0; !signal.aborted && clock.steady() < death.watchedUntil; ) {
       try {
         const checkedAt = clock.steady();
@@ -133,7 +128,7 @@ export class DeadPodReadiness {
         // The node is tried last: until the API server has answered, this controller may be the one that is isolated.
         const isAnswering = await this.#isNodeAnswering(node);
         const pods = death.podsDue(this.#choose(workloads), isAnswering, checkedAt);
-        await this.#setAllNotReady(client, death, pods, signal);
+        await this.#setAllNotReady(death, pods, signal);
         const now = clock.steady();
         await sleep(clock, Math.max(0, Math.ceil(death.nextCheckAt(checkedAt, now) - now)), signal);
       } catch (error) {
@@ -145,13 +140,8 @@ export class DeadPodReadiness {
   }
 
   /** Writes all Pods first and records the Kubernetes events afterwards, so that events delay no write. */
-  async #setAllNotReady(
-    client: KubeClient,
-    death: NodeDeath<StoredPod>,
-    pods: StoredPod[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { clock, log } = this.context;
+  async #setAllNotReady(death: NodeDeath<StoredPod>, pods: StoredPod[], signal: AbortSignal): Promise<void> {
+    const { client, clock, log } = this.context;
     const { node } = death;
     const { podName: controller } = this.dependencies;
     const message = reasonText(reason("pods.marked", { controller, node }));
@@ -184,7 +174,7 @@ export class DeadPodReadiness {
 
   /** Runs concurrently with the task that sets Pods NotReady, whose last write may arrive after the node's return. */
   async #restoreReadiness(death: NodeDeath<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
-    const { loop } = this.context;
+    const { loop, client } = this.context;
     const { node } = death;
     const due = () => death.writesToUndo(loop.state, clock.steady());
     for (let failures = 0; !signal.aborted && clock.steady() < death.watchedUntil; ) {
@@ -192,7 +182,6 @@ export class DeadPodReadiness {
       if (due().length === 0) continue;
       const mayBeDead = isSafeMode(loop.state);
       if (!mayBeDead && !(await this.#isNodeAnswering(node))) continue;
-      const client = this.#liveApiClient(mayBeDead ? [node] : this.#deaths.nodes);
       let pods = 0;
       const [error] = await writeEach(due(), async (write) => {
         if (!due().includes(write)) return;
@@ -215,20 +204,6 @@ export class DeadPodReadiness {
   async #isNodeAnswering(node: string): Promise<boolean> {
     const address = this.context.loop.state.speakers.all().find((each) => each.node === node)?.pod.podIP;
     return address !== undefined && (await this.dependencies.isHostAnswering(address));
-  }
-
-  /**
-   * A client for an API server that is not on a dead node. A connection to a dead one hangs, and the cluster IP still leads there
-   * for some seconds.
-   */
-  #liveApiClient(deadNodes: Iterable<string>): KubeClient {
-    const { loop, caches, client } = this.context;
-    const { servingAddresses = "", port } = caches.slices.get(apiService) ?? {};
-    const dead = [...deadNodes].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);
-    const { lost, living: [first] = [] } = Object.groupBy(servingAddresses.split(","), (each) =>
-      dead.some((address) => address === each) ? "lost" : "living",
-    );
-    return lost && first && port ? this.dependencies.clientOfApiServer(first, port) : client;
   }
 }
 

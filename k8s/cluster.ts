@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
+import { apiService } from "#core/delivery/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
@@ -76,9 +77,12 @@ export function watchForSpeaker(
   const services = watchSpeakerServices(options);
   return {
     services,
-    slices: watchOwnSlices(options, services, (object) =>
-      node === undefined ? sliceView(object) : { ...sliceView(object), local: localPods(object, node) },
-    ),
+    slices: watchOwnSlices(options, services, (object) => {
+      const view = sliceView(object);
+      // A speaker needs the addresses of the API servers to avoid a dead one.
+      if (view.service === apiService) return { ...countedSliceView(object), ...view };
+      return node === undefined ? view : { ...view, local: localPods(object, node) };
+    }),
     // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
     ...watchShared(options, ({ status: _, ...object }) => configObject(object), podView),
     /** The announcer of each Service, as the speakers write it. */

@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Clock, systemClock } from "#clock/mod.ts";
-import { hostPort } from "#core/net/mod.ts";
+import type { ApiRoute } from "./api_route.ts";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
 import { readServiceAccount, serviceAccountDirectory } from "./credentials.ts";
@@ -19,6 +19,8 @@ export interface ConnectOptions extends Pick<TransportOptions, "observe" | "cont
   /** Namespace of this product. Default: the Pod's, else the kubeconfig context's, else `metallb-system`. */
   namespace?: string | undefined;
   clock?: Clock;
+  /** Set by a process that learns of dead nodes. Without it, every request goes to the usual address. */
+  route?: ApiRoute;
 }
 
 export interface Connection {
@@ -31,8 +33,6 @@ export interface Connection {
    * server adds to an answer.
    */
   as(token: string, warned?: (text: string) => void): KubeClient;
-  /** A client of that one API server, which must have a certificate for the usual name. */
-  through(address: string, port: number): KubeClient;
   /** A small request that every account may send; rejects if the API server does not answer. */
   ask(): Promise<unknown>;
   /** A clock with the time of the API server, for a machine whose own clock may differ from the cluster's. */
@@ -61,12 +61,12 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
   const { clock = systemClock } = options;
   const loaded = await loadCredentials(options, clock);
   const credentials = { ...loaded, proxy: loaded.proxy ?? proxyFor(loaded.server, process.env) };
-  const pool = new ConnectionPool();
+  const { fetch } = options.route ?? new ConnectionPool();
   const transport: TransportOptions = {
     credentials,
     userAgent: options.userAgent,
     observe: options.observe,
-    fetch: pool.fetch,
+    fetch,
     contact: options.contact,
     clock,
   };
@@ -75,7 +75,7 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
     userAgent: options.userAgent,
     // A missing right of the user is not a missing right of the component: no `contact`, no `observe`.
     fetch: async (url, init) => {
-      const answer = await pool.fetch(url, init);
+      const answer = await fetch(url, init);
       for (const text of warningTexts(answer.headers.get("Warning"))) warned(text);
       return answer;
     },
@@ -86,8 +86,6 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
     credentials,
     namespace: options.namespace || credentials.namespace || "metallb-system",
     as: (token, warned) => new RestClient(asHolder(token, warned)),
-    through: (address, port) =>
-      new RestClient({ ...transport, credentials: ofServer(credentials, address, port) }),
     ask: () => new Transport(transport).json(versionRequest),
     async serverClock() {
       // A proxy may refuse this path. The requests that matter report their own errors.
@@ -126,15 +124,6 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
 export function warningTexts(header: string | null): string[] {
   const found = (header ?? "").matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g);
   return Array.from(found, ([, text = ""]) => text.replace(/\\(.)/g, "$1"));
-}
-
-function ofServer(credentials: Credentials, address: string, port: number): Credentials {
-  const usualName = new URL(credentials.server).hostname.replace(/^\[|\]$/g, "");
-  const access = async () => {
-    const { tls, headers } = await credentials.access();
-    return { headers, tls: { ...tls, serverName: tls.serverName ?? usualName } };
-  };
-  return { ...credentials, access, server: `https://${hostPort(address, port)}` };
 }
 
 /** The same API server, with another user's token. */

@@ -13,6 +13,7 @@
 
 export { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
 export { type Caller, isAccountOf, mayListServices, PathAccess, TokenReviewer } from "./access_review.ts";
+export { ApiRoute } from "./api_route.ts";
 export {
   byConfigKind,
   type ConfigKind,

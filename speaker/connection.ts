@@ -2,7 +2,7 @@
  * The objects that all drivers of a speaker share.
  */
 import type { Logger } from "#io/mod.ts";
-import type { ApiContact, Clock, connectKubernetes, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
+import type { ApiContact, ApiRoute, Clock, connectKubernetes, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { openDataPlane } from "./data_plane/mod.ts";
 import type { Kernel } from "./kernel/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
@@ -24,6 +24,7 @@ export interface Connection {
   readonly options: SpeakerOptions;
   readonly client: KubeClient;
   readonly contact: ApiContact;
+  readonly route: ApiRoute;
   /** The namespace in which metallb-ts runs. */
   readonly namespace: string;
   readonly cluster: SpeakerCaches;

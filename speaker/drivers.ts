@@ -6,6 +6,7 @@
  * commands again when the driver is back. The other drivers get their commands from `DriverMemory`, or need none.
  */
 import { addressCount } from "#core/config/mod.ts";
+import { apiService } from "#core/delivery/mod.ts";
 import { hasNetAdmin, type KernelOrder } from "#core/speaker/mod.ts";
 import { watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
 import { EventRecorder, guardedInformer, ownPod } from "#k8s/mod.ts";
@@ -34,6 +35,7 @@ export const optionalDrivers = {
   kernel: { create: kernel },
   "traffic-counters": { isEnabled: hasNetAdmin, create: trafficCounters },
   "dead-nodes": { create: deadNodes },
+  "dead-api-servers": { create: deadApiServers },
   dhcp: { create: dhcp },
   "proxy-checks": { create: proxyChecks },
   "layer2-statuses": { create: layer2Statuses },
@@ -96,6 +98,19 @@ function openKernel({ connection: { options, clock }, scope, openKernel }: Drive
 /** A question that was never asked gets no answer either. Core therefore counts no node as dead while this driver is stopped. */
 function deadNodes({ connection, scope, send }: DriverContext): ReturnType<typeof nodeAsker> {
   return nodeAsker(send, { signal: connection.signal, spawn: scope.spawn });
+}
+
+/**
+ * Returns the function to call after a change of the members, which includes the death of a node. While the driver is stopped, only
+ * TCP keepalive ends the connections to a dead API server.
+ */
+function deadApiServers({ connection: { route, cluster }, scope, speaker }: DriverContext): () => void {
+  const follow = (): void => route.follow(speaker.view.deadNodes, cluster);
+  guardedInformer(cluster.slices, scope).subscribe({
+    changed: ({ service }) => service === apiService && follow(),
+    removed() {},
+  });
+  return follow;
 }
 
 /** A stopped driver releases no DHCP lease, so each address stays valid until its lease expires. */

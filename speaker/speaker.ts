@@ -5,6 +5,7 @@ import { handoverGraceMs } from "#core/time/mod.ts";
 import { callAsync, createLogger } from "#io/mod.ts";
 import {
   ApiContact,
+  ApiRoute,
   connectKubernetes,
   onAnyChange,
   speakerSelector,
@@ -102,6 +103,7 @@ async function start(
     (action) => carryOut(action, outputs),
     (isUrgent) => {
       connection.version.bump(isUrgent);
+      if (isUrgent) drivers["dead-api-servers"].call((follow) => follow());
       configuration.reportSafeMode(speaker.ask("kernel", (kernel, view) => kernel.report(view).safeMode));
     },
   );
@@ -184,8 +186,10 @@ async function connectCluster(
   const version = new Version();
   const contact = new ApiContact({ part: "speaker", log, clock, changed: () => version.bump(), signal });
   metrics.watchContact(contact);
+  const route = new ApiRoute({ clock, log });
   const { client, namespace, ask } = await connect({
     clock,
+    route,
     contact,
     kubeconfig: options.kubeconfig,
     namespace: options.namespace,
@@ -205,7 +209,7 @@ async function connectCluster(
     clock,
   });
   contact.monitor(Object.values(cluster), ask);
-  return { options, client, contact, namespace, cluster, metrics, version, log, clock, signal };
+  return { options, client, contact, route, namespace, cluster, metrics, version, log, clock, signal };
 }
 
 function stateOf(

@@ -3,7 +3,7 @@
  * restarted.
  */
 import type { Topic } from "#core/report/mod.ts";
-import type { Connection, EventRecorder } from "#k8s/mod.ts";
+import type { ApiRoute, Connection, EventRecorder } from "#k8s/mod.ts";
 import type { ApiWatch } from "../api_watch.ts";
 import type { Configuration } from "../configuration.ts";
 import type { ServiceEvents } from "../console/service_events.ts";
@@ -27,6 +27,7 @@ export interface ControllerContext extends Context {
   readonly options: ControllerOptions;
   readonly podName: string;
   readonly connection: Connection;
+  readonly route: ApiRoute;
   readonly leadership: Pick<
     Leadership,
     "leads" | "client" | "holders" | "view" | "setPublishError" | "onChange"

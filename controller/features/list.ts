@@ -8,6 +8,7 @@ import { watchMemoryLimit } from "#io/mod.ts";
 import type { EventRecorder } from "#k8s/mod.ts";
 import { followChanges } from "../console/live_updates.ts";
 import { ServiceEvents } from "../console/service_events.ts";
+import { avoidDeadApiServers } from "../dead_api_servers.ts";
 import { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { HistoryRecorder } from "../history/mod.ts";
 import { closeStoredRecord, IncidentRecorder } from "../incidents/mod.ts";
@@ -40,6 +41,8 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
     },
     whenStopped: ({ loop }) => forgetReports(loop),
   },
+  // It comes before the features that write after a node's death, so that their requests already avoid a dead API server.
+  "dead-api-servers": { start: avoidDeadApiServers },
   // This is a feature of its own, so that Pods get their readiness back although the next feature has stopped.
   "pod-readiness-restore": { isEnabled: setsPodsNotReady, start: (context) => context },
   "dead-node-pods": {
@@ -47,7 +50,6 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
     start: (context) =>
       new DeadPodReadiness(context, {
         podName: context.podName,
-        clientOfApiServer: context.connection.through,
         isHostAnswering: nodeAnswers,
         spawnRestore: (task) => context.features.call("pod-readiness-restore", (own) => own.spawn(task(own))),
       }),

@@ -130,13 +130,13 @@ export interface EndpointSliceView {
   /** `namespace/name`; absent without the label kubernetes.io/service-name. */
   readonly service?: string;
   readonly endpoints: readonly EndpointView[];
-  /** The first address of each endpoint that can serve, separated by commas; only in the controller. */
+  /** The first address of each endpoint that can serve, separated by commas; in a speaker only for the API servers. */
   readonly servingAddresses?: string;
   /** `pod node` of each of them, separated by commas, if they are few; only in the controller. */
   readonly servingPods?: string;
   /** The ports that they serve, as `portKey` gives them; only in the controller. */
   readonly servedPorts?: readonly string[];
-  /** The number of the first of them; only in the controller. */
+  /** The number of the first of them; in a speaker only for the API servers. */
   readonly port?: number;
   readonly ready?: ReadyPods;
   /** Only in a speaker with NET_ADMIN. */
