@@ -1,13 +1,15 @@
 /** A node loses power, with `--mark-dead-pods`: for how long requests through Traefik and to a cluster IP are lost. */
 import { Command, Option } from "commander";
+import { commandOf } from "../cluster/harness/control_plane.ts";
 import { pauseImage } from "../cluster/harness/images.ts";
 import { appClusterIp, ingressAddress, installIngress } from "../cluster/harness/ingress.ts";
 import { listOf, metallb, web } from "../cluster/harness/objects.ts";
 import { nodes } from "../cluster/harness/plan.ts";
+import { usualManagerRate } from "../cluster/harness/servers.ts";
+import { shapes } from "../network/shapes.ts";
 import { callersOf } from "./kubernetes/callers.ts";
 import { Installed } from "./kubernetes/installed.ts";
 import { ownPrograms } from "./kubernetes/programs.ts";
-import { stackControlPlane, startManager } from "./kubernetes/stacked.ts";
 import { table } from "./measure.ts";
 
 /** Traefik takes a change at once only if its last one is 2 s old. */
@@ -18,10 +20,7 @@ const options = new Command("bun run bench marks")
   .option("--tries <count>", "the nodes take turns", Number, 10)
   .option("--pods <count>", "further Pods on node1, each with a Service of its own", Number, 0)
   .option("--others <count>", "further Services of type ClusterIP, without Pods", Number, 0)
-  .option(
-    "--stacked",
-    "the nodes are the control plane: node1 leads etcd, node2 the controller manager; they lose their link",
-  )
+  .option("--stacked", "the nodes are the control plane, and lose their link instead of their power")
   .addOption(
     new Option("--ours <name>", "our installation").choices(["marks", "recommended"]).default("marks"),
   )
@@ -56,7 +55,8 @@ const objects = [
   ...nodes.map((node) => web(node)),
 ];
 
-const installed = await Installed.start((await ownPrograms())[options.ours], objects, []);
+const shape = shapes[options.stacked ? "three-servers" : "flat"];
+const installed = await Installed.start((await ownPrograms())[options.ours], objects, [], { shape });
 const { cluster } = installed;
 const system = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
 await installed.play("create", options.others);
@@ -65,8 +65,11 @@ await system("delete", "pods", "-l", "component=controller");
 await installIngress(cluster);
 if (apps.length > 0) await cluster.apply(listOf([...many, deployment("others", "node2", apps)]));
 await installed.recover();
-await cluster.stop("kube-controller-manager");
-await (options.stacked ? stackControlPlane(cluster) : startManager(cluster, "control"));
+if (!options.stacked) {
+  const manager = "kube-controller-manager";
+  await cluster.stop(manager);
+  await cluster.startDaemon(manager, "control", commandOf(manager, cluster.layout, usualManagerRate));
+}
 await Bun.sleep(managerStartMs);
 
 const rows = [];

@@ -2,10 +2,10 @@
 /** docs/forecast.md: what `status` and `explain` said before a power cut, beside what clients lost. Each test has a cluster of its own. */
 import { describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { callersOf } from "../bench/kubernetes/callers.ts";
-import { Installed } from "../bench/kubernetes/installed.ts";
+import { Installed, type InstallOptions } from "../bench/kubernetes/installed.ts";
 import { ownPrograms } from "../bench/kubernetes/programs.ts";
-import { stackControlPlane } from "../bench/kubernetes/stacked.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
+import { shapes } from "../network/shapes.ts";
 import { eventually } from "../support/eventually.ts";
 import { Cluster, patienceMs } from "./harness/cluster.ts";
 import { missingPrograms } from "./harness/control_plane.ts";
@@ -13,10 +13,11 @@ import { dnsAddress, installDns } from "./harness/dns.ts";
 import { webImage } from "./harness/images.ts";
 import { listOf, metallb, routerPeers, web } from "./harness/objects.ts";
 import { type NodeName, nodes } from "./harness/plan.ts";
+import { leadingServer } from "./harness/servers.ts";
 import { Terminal } from "./harness/terminal.ts";
 
 setDefaultTimeout(8 * patienceMs);
-const lacking = Cluster.missing() ?? missingPrograms("coredns", "etcdctl");
+const lacking = Cluster.missing() ?? missingPrograms("coredns");
 /** An outage has ended after so long without a loss. Later ones reuse the source port of a lost request. */
 const calmMs = 10_000;
 
@@ -55,9 +56,9 @@ const objects = [
   service("elsewhere", { externalTrafficPolicy: "Local" }),
 ];
 
-/** The controllers run on node3. */
-async function install(name: string): Promise<Installed> {
-  const installed = await Installed.start((await ownPrograms())[name], objects, [addresses.spread]);
+/** By default, the controllers run on node3. */
+async function install(name: string, options: InstallOptions = {}): Promise<Installed> {
+  const installed = await Installed.start((await ownPrograms())[name], objects, [addresses.spread], options);
   onTestFinished(() => installed.cluster.remove());
   return installed;
 }
@@ -170,14 +171,16 @@ describe.skipIf(lacking !== undefined)(
     });
 
     test.each([
-      ["one control plane node", ["node1"], "node1", "only-api-server", 90],
-      ["three control plane nodes", nodes, "node2", "api-server", 50],
-    ])("with Pods on %s", async (_, servers, node, cause, seconds) => {
-      const installed = await install("recommended");
-      await installed.cluster.stop("kube-controller-manager");
-      await stackControlPlane(installed.cluster, servers);
-      await installed.recover();
-      await powerCut(installed, node, { spread: "failover", cluster: cause }, seconds);
+      ["one-server", "only-api-server", 90],
+      ["three-servers", "api-server", 50],
+    ])("with Pods on the control plane nodes of the shape %s", async (shape, cause, seconds) => {
+      const installed = await install("recommended", { shape: shapes[shape], spreadsControllers: true });
+      await powerCut(
+        installed,
+        await leadingServer(installed.cluster),
+        { spread: "failover", cluster: cause },
+        seconds,
+      );
     });
   },
 );

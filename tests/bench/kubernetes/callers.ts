@@ -9,8 +9,10 @@ export const requests = { everyMs: 50, patienceMs: 900 };
 export interface Calls {
   readonly addresses: readonly string[];
   readonly isKeptAlive?: boolean;
-  /** From Traefik's Pod on that node, and not from the client. A web server's Pod could not reach itself. */
+  /** From a Pod on that node, and not from the client. */
   readonly from?: NodeName;
+  /** The label `app` of that Pod. The default is Traefik's, because on most shapes a web server's Pod cannot reach itself. */
+  readonly app?: string;
   /** From that node itself. */
   readonly on?: NodeName;
   readonly isDns?: boolean;
@@ -22,8 +24,8 @@ export interface Calls {
 /** Starts the processes. `lost` and `end` give, for each address in order, the times at which the lost requests began. */
 export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
   const children: LineProcess[] = [];
-  for (const { from, on = "client" } of all) {
-    const place = from ? (await podWith("app=traefik", cluster, from)).command() : cluster.command(on);
+  for (const { from, app = "traefik", on = "client" } of all) {
+    const place = from ? (await podWith(`app=${app}`, cluster, from)).command() : cluster.command(on);
     children.push(new LineProcess(place, `${import.meta.dir}/requests_child.ts`));
   }
   return {

@@ -42,9 +42,11 @@ const firstObjects = [
   ),
 ];
 
-interface InstallOptions extends ClusterOptions {
+export interface InstallOptions extends ClusterOptions {
   /** Whether the scheduler places the controllers. Otherwise all of them run on the last node. */
   readonly spreadsControllers?: boolean;
+  /** Provides what the objects need besides the program, such as images. */
+  prepare?(cluster: Cluster): Promise<void>;
 }
 
 /** One program with layer 2 Services and a Pod on every node, on a real cluster of its own. The cluster ends with this process. */
@@ -59,11 +61,12 @@ export class Installed {
     { name, manifest, images, variables, lacksDup }: Program,
     objects = firstObjects,
     addresses = firstAddresses,
-    { spreadsControllers, ...options }: InstallOptions = {},
+    { spreadsControllers, prepare, ...options }: InstallOptions = {},
   ): Promise<Installed> {
     const cluster = await Cluster.create({ keep: false, proxyMode: "nftables", ...options });
     const { nodes, shape } = cluster;
-    for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
+    await cluster.importImages(images);
+    await prepare?.(cluster);
     if (lacksDup) removeDup(cluster);
     if (!spreadsControllers) await cluster.kubectl("cordon", ...nodes.slice(0, -1));
     await cluster.kubectl("apply", ...applyArguments(manifest));

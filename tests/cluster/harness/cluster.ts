@@ -3,7 +3,14 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
-import { nodesOf, type RouterTraits, type Shape, shapes } from "../../network/shapes.ts";
+import {
+  hasServersOnNodes,
+  nodesOf,
+  type RouterTraits,
+  type Shape,
+  serversOf,
+  shapes,
+} from "../../network/shapes.ts";
 import { condaProgram } from "../../packages/conda.ts";
 import { eventually } from "../../support/eventually.ts";
 import { HelperFailed } from "../../support/helper_failure.ts";
@@ -17,16 +24,23 @@ import {
   usualMode,
   usualRouter,
 } from "./configuration.ts";
-import { type ControlPlaneLayout, commandOf, missingPrograms, writeFiles } from "./control_plane.ts";
+import {
+  type ControlPlaneLayout,
+  type ControlPlanePart,
+  commandOf,
+  controlPlaneParts,
+  missingPrograms,
+  writeFiles,
+} from "./control_plane.ts";
 import type { Hosts } from "./hosts.ts";
 import { writeBaseImages } from "./images.ts";
 import { addressesOf, dualStack, type Families, isNode, type Machine, type NodeName } from "./plan.ts";
+import { balancerCommand, configureControlPlane } from "./servers.ts";
 import { addBridges, plugIn, removeCards } from "./wiring.ts";
 
 export const projectRoot: string = resolve(import.meta.dir, "../../..");
-const controlPlane = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
-/** What can be stopped and started. */
-export type Part = "router" | (typeof controlPlane)[number] | NodeName;
+/** What can be stopped and started. Where nodes run the control plane, the machine `control` has only the "api-balancer". */
+export type Part = "router" | "api-balancer" | ControlPlanePart | NodeName;
 
 /**
  * What one test file leaves for the next. `image`: the nodes have the checkout's image. `rights`: the product is installed
@@ -84,7 +98,7 @@ export class Cluster {
     ];
     return (
       debian.find((program) => !Bun.which(program, { PATH: process.env.PATH ?? "" })) ??
-      missingPrograms(...controlPlane, "kubelet", "kube-proxy", "helm3", "helm4")
+      missingPrograms(...controlPlaneParts, "kubelet", "kube-proxy", "helm3", "helm4")
     );
   }
 
@@ -124,6 +138,8 @@ export class Cluster {
       writeBaseImages(join(state, "images")),
     ]);
     for (const node of cluster.nodes) configureNode(state, node, network.families, network.shape, hosts);
+    if (hasServersOnNodes(network.shape))
+      for (const node of cluster.nodes) configureControlPlane(cluster.layout, network.shape, node);
     configureProxy(state, proxyMode, network.families);
     await cluster.startAll();
     return cluster;
@@ -187,7 +203,11 @@ export class Cluster {
   }
 
   get parts(): Part[] {
-    return ["router", ...controlPlane, ...this.nodes];
+    return [
+      "router",
+      ...(hasServersOnNodes(this.shape) ? ["api-balancer"] : controlPlaneParts),
+      ...this.nodes,
+    ];
   }
 
   get isKept(): boolean {
@@ -263,6 +283,8 @@ export class Cluster {
     if (isNode(part)) return this.#boot(part);
     if (part === "router")
       return this.startDaemon(part, "router", configureRouter(this.state, this.#network.router));
+    if (part === "api-balancer")
+      return this.startDaemon(part, "control", balancerCommand(this.layout, this.shape));
     await this.startDaemon(part, "control", commandOf(part, this.layout));
     if (part === "kube-apiserver")
       await this.#until(`${part} is ready`, () => this.kubectl("get", "--raw=/readyz"));
@@ -293,6 +315,11 @@ export class Cluster {
     await this.onSwitch(
       isNode(name) ? `${removeCards(this.shape, name)}; ${kill}; ip netns delete ${name}` : kill,
     );
+  }
+
+  /** Loads an archive's images on every node. They survive a power cut. */
+  async importImages(archive: string): Promise<void> {
+    for (const node of this.nodes) await this.exec(node, "ctr", "-n", "k8s.io", "images", "import", archive);
   }
 
   async setProxyMode(mode: ProxyMode): Promise<void> {
@@ -342,8 +369,11 @@ export class Cluster {
 
   get layout(): ControlPlaneLayout {
     const ports = { api: 6443, etcd: 2379, etcdPeer: 2380 };
-    const { families } = this;
-    return { directory: this.state, address: addressesOf("control")[families[0]], families, ports };
+    const { families, shape } = this;
+    const [address, ...otherAddresses] = [...new Set(["control", ...serversOf(shape)])].map(
+      (machine) => addressesOf(machine, shape)[families[0]],
+    );
+    return { directory: this.state, address, otherAddresses, families, ports };
   }
 
   get #kubectl(): string[] {

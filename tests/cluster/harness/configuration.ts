@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { labelsOf } from "../../lasting/workload.ts";
-import { type RouterTraits, type Shape, shapes } from "../../network/shapes.ts";
+import { hasServersOnNodes, type RouterTraits, type Shape, shapes } from "../../network/shapes.ts";
 import { inTurn } from "../../run_all/runs.ts";
 import { bootScript, type Hosts, overlayMtu } from "./hosts.ts";
 import { pauseImage } from "./images.ts";
@@ -66,6 +66,8 @@ registry = { config_path = "${own("registries")}" }
       {
         type: "bridge",
         isDefaultGateway: true,
+        // On these shapes a Pod calls its own Service, which may choose that Pod.
+        hairpinMode: hasServersOnNodes(shape),
         ...(hosts.hasOverlay && { mtu: overlayMtu }),
         ipam: { type: "host-local", dataDir: "/run/ipam", ranges },
       },

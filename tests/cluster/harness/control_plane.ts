@@ -8,12 +8,20 @@ import { temporaryDirectory } from "../../support/temporary.ts";
 import { AuditLog, auditFlags, writeAuditPolicy } from "./audit.ts";
 import { apiAddress, dualStack, type Families, hostOf, inFamilies, serviceNetwork } from "./plan.ts";
 
-export type ControlPlanePart = "etcd" | "kube-apiserver" | "kube-controller-manager" | "kube-scheduler";
+export const controlPlaneParts = [
+  "etcd",
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+] as const;
+export type ControlPlanePart = (typeof controlPlaneParts)[number];
 
 export interface ControlPlaneLayout {
   /** Credentials, and etcd's data in `etcd/`. */
   readonly directory: string;
   readonly address: string;
+  /** Further addresses for the API server's certificate. */
+  readonly otherAddresses?: readonly string[];
   readonly families?: Families;
   readonly ports: { readonly api: number; readonly etcd: number; readonly etcdPeer: number };
   /** Further flags of kube-apiserver. */
@@ -31,7 +39,13 @@ export function missingPrograms(...programs: CondaProgram[]): string | undefined
  * Writes `ca.crt`, the API server's certificate and audit policy, and an admin's `kubeconfig`, which Kubernetes' own
  * parts use too.
  */
-export async function writeFiles({ directory, address, ports }: ControlPlaneLayout): Promise<void> {
+export async function writeFiles({
+  directory,
+  address,
+  otherAddresses = [],
+  ports,
+}: ControlPlaneLayout): Promise<void> {
+  const addresses = ["127.0.0.1", "10.96.0.1", "fd00:10:96::1", apiAddress, address, ...otherAddresses];
   const file = (name: string): string => join(directory, name);
   const certificate = (name: string, ...flags: string[]): Promise<string> =>
     must([
@@ -53,10 +67,7 @@ export async function writeFiles({ directory, address, ports }: ControlPlaneLayo
   await certificate(
     "api",
     ...["-CA", file("ca.crt"), "-CAkey", file("ca.key"), "-addext", "basicConstraints=CA:FALSE"],
-    ...[
-      "-addext",
-      `subjectAltName=DNS:localhost,IP:127.0.0.1,IP:10.96.0.1,IP:fd00:10:96::1,IP:${apiAddress},IP:${address}`,
-    ],
+    ...["-addext", `subjectAltName=DNS:localhost,${addresses.map((each) => `IP:${each}`)}`],
   );
   const token = crypto.randomUUID();
   writeFileSync(file("tokens.csv"), `${token},admin,admin,system:masters\n`, { mode: 0o600 });
@@ -95,6 +106,7 @@ export function baselineFlags(directory: string, exempt = ["kube-system"]): Reco
 export function commandOf(
   part: ControlPlanePart,
   { directory, address, families = dualStack, ports, apiFlags }: ControlPlaneLayout,
+  otherFlags: Readonly<Record<string, string | number | boolean>> = {},
 ): string[] {
   const file = (name: string): string => join(directory, name);
   const etcdUrl = `http://127.0.0.1:${ports.etcd}`;
@@ -137,7 +149,8 @@ export function commandOf(
     },
     "kube-scheduler": client,
   }[part];
-  return [condaProgram(part) ?? part, ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)];
+  const words = Object.entries({ ...flags, ...otherFlags }).map(([name, value]) => `--${name}=${value}`);
+  return [condaProgram(part) ?? part, ...words];
 }
 
 /** For kubectl on a busy machine. */

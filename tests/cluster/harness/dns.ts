@@ -1,54 +1,59 @@
-/** CoreDNS with one Pod, as K3s has it. */
+/** The cluster's DNS, which is CoreDNS. */
 import { join } from "node:path";
 import { condaProgram } from "../../packages/conda.ts";
 import type { Cluster } from "./cluster.ts";
 import { writeImages } from "./images.ts";
-import { nodes } from "./plan.ts";
+import { accountWithRole, listOf } from "./objects.ts";
 
 const image = "localhost/coredns:1";
 export const dnsAddress = "10.96.0.10";
 
-const manifest = `
-apiVersion: v1
-kind: List
-items:
-  - { apiVersion: v1, kind: ServiceAccount, metadata: { name: coredns } }
-  - apiVersion: rbac.authorization.k8s.io/v1
-    kind: ClusterRoleBinding
-    metadata: { name: coredns }
-    roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view }
-    subjects: [{ kind: ServiceAccount, name: coredns, namespace: kube-system }]
-  - apiVersion: v1
-    kind: ConfigMap
-    metadata: { name: coredns }
-    data: { Corefile: ". {\\n ready\\n kubernetes cluster.local\\n}" }
-  - apiVersion: apps/v1
-    kind: Deployment
-    metadata: { name: coredns }
-    spec:
-      selector: { matchLabels: { k8s-app: kube-dns } }
-      template:
-        metadata: { labels: { k8s-app: kube-dns } }
-        spec:
-          serviceAccountName: coredns
-          volumes: [{ name: config, configMap: { name: coredns } }]
-          containers:
-            - name: coredns
-              image: ${image}
-              volumeMounts: [{ name: config, mountPath: /config }]
-              startupProbe: { httpGet: { port: 8181, path: /ready }, periodSeconds: 1, failureThreshold: 100 }
-  - apiVersion: v1
-    kind: Service
-    metadata: { name: kube-dns }
-    spec: { clusterIP: ${dnsAddress}, selector: { k8s-app: kube-dns }, ports: [{ port: 53, protocol: UDP }] }
-`;
+/** The fields of a CoreDNS container. Its Pod needs {@link dnsPod}. */
+export const dnsContainer = {
+  image,
+  volumeMounts: [{ name: "config", mountPath: "/config" }],
+  startupProbe: { httpGet: { port: 8181, path: "/ready" }, periodSeconds: 1, failureThreshold: 100 },
+};
+export const dnsPod = {
+  serviceAccountName: "coredns",
+  volumes: [{ name: "config", configMap: { name: "coredns" } }],
+};
 
-export async function installDns(cluster: Cluster): Promise<void> {
+/** Provides what the Pods of CoreDNS need in that namespace: the image, the account and the configuration. */
+export async function prepareDns(cluster: Cluster, namespace: string): Promise<void> {
   const coredns = condaProgram("coredns");
+  if (!coredns) throw new Error("CoreDNS is missing; ./run packages installs it");
   const archive = join(cluster.state, "coredns.tar");
   // ldd does not name its loader, which the second program brings.
   await writeImages(archive, { [image]: [coredns, "-conf", "/config/Corefile"] }, [coredns, "/bin/sleep"]);
-  for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", archive);
-  await cluster.kubectlWith(manifest, "-n=kube-system", "apply");
-  await cluster.kubectl("-n=kube-system", "rollout", "status", "deployment/coredns");
+  await cluster.importImages(archive);
+  const configuration = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "coredns", namespace },
+    data: { Corefile: ". {\n ready\n kubernetes cluster.local\n}" },
+  };
+  await cluster.apply(listOf([...accountWithRole("coredns", namespace, "view"), configuration]));
+}
+
+/** Installs one Pod, as K3s does. */
+export async function installDns(cluster: Cluster): Promise<void> {
+  const namespace = "kube-system";
+  const labels = { "k8s-app": "kube-dns" };
+  const spec = { ...dnsPod, containers: [{ name: "coredns", ...dnsContainer }] };
+  const deployment = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "coredns", namespace },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+  const service = {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "kube-dns", namespace },
+    spec: { clusterIP: dnsAddress, selector: labels, ports: [{ port: 53, protocol: "UDP" }] },
+  };
+  await prepareDns(cluster, namespace);
+  await cluster.apply(listOf([deployment, service]));
+  await cluster.kubectl("-n", namespace, "rollout", "status", "deployment/coredns");
 }

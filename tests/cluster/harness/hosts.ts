@@ -1,5 +1,5 @@
 /** What a real host runs besides Kubernetes: a firewall, and an overlay for the Pods. node.sh runs the script at each boot. */
-import { cardsOf, nodesOf, type Shape } from "../../network/shapes.ts";
+import { cardsOf, hasServersOnNodes, nodesOf, type Shape } from "../../network/shapes.ts";
 import { documented } from "./docs.ts";
 import {
   addressesOf,
@@ -42,7 +42,10 @@ function firewallScript(firewall: string, shape: Shape, families: Families): str
       .flatMap((machine) => cardsOf(shape, machine).flatMap((card) => inFamilies(card, families)))
       .join(" ");
   const cluster = Object.keys(shape.machines).filter((name) => isNode(name) || name === "control");
+  // The manual leaves the ports of the API server and etcd to the distribution.
+  const controlPlane = `for from in $NODES; do ufw allow proto tcp from "$from" to any port 6443,2380; done`;
   return `NODES="${addresses(cluster)}" ROUTERS="${addresses(["router"])}" PODS="${inFamilies(podNetwork, families).join(" ")}"
+${firewall === "ufw" && hasServersOnNodes(shape) ? controlPlane : ""}
 ${documented("docs/firewalls.md", firewall)}`;
 }
 

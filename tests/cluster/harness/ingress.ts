@@ -6,26 +6,35 @@ import { condaProgram } from "../../packages/conda.ts";
 import { eventually } from "../../support/eventually.ts";
 import { type Cluster, patienceMs, projectRoot } from "./cluster.ts";
 import { writeImages } from "./images.ts";
-import { nodes } from "./plan.ts";
+import { accountWithRole } from "./objects.ts";
 
-const image = "localhost/traefik:3";
+export const ingressImage = "localhost/traefik:3";
 const page = readFileSync(join(projectRoot, "docs/services.md"), "utf8");
 /** The values that the page gives Traefik's chart, which copies them to its Service. */
 const { annotations } = parse(/^service:[^`]*/m.exec(page)[0]).service;
 export const ingressAddress: string = annotations["metallb.io/loadBalancerIPs"];
 export const appClusterIp = "10.96.0.80";
 
+/** Traefik's account, and an Ingress that sends every request to port 80 of that Service. */
+export function ingressObjects(service: string): object[] {
+  const backend = { service: { name: service, port: { number: 80 } } };
+  const ingress = {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "Ingress",
+    metadata: { name: service },
+    spec: { rules: [{ http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }] },
+  };
+  return [...accountWithRole("traefik", "default", "cluster-admin"), ingress];
+}
+
 export function ingressManifest(address = ingressAddress): string {
   return `
 apiVersion: v1
 kind: List
 items:
-  - { apiVersion: v1, kind: ServiceAccount, metadata: { name: traefik } }
-  - apiVersion: rbac.authorization.k8s.io/v1
-    kind: ClusterRoleBinding
-    metadata: { name: traefik }
-    roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin }
-    subjects: [{ kind: ServiceAccount, name: traefik, namespace: default }]
+${ingressObjects("app")
+  .map((object) => `  - ${JSON.stringify(object)}`)
+  .join("\n")}
   - apiVersion: apps/v1
     kind: DaemonSet
     metadata: { name: traefik }
@@ -38,7 +47,7 @@ items:
           terminationGracePeriodSeconds: 1
           containers:
             - name: traefik
-              image: ${image}
+              image: ${ingressImage}
               readinessProbe: { httpGet: { port: 80 }, periodSeconds: 2, failureThreshold: 100 }
   - apiVersion: v1
     kind: Service
@@ -48,16 +57,10 @@ items:
     kind: Service
     metadata: { name: app }
     spec: { clusterIP: ${appClusterIp}, selector: { app: web }, ports: [{ port: 80 }] }
-  - apiVersion: networking.k8s.io/v1
-    kind: Ingress
-    metadata: { name: app }
-    spec:
-      rules: [{ http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: app, port: { number: 80 } } } }] } }]
 `;
 }
 
-/** Resolves when the client gets an answer through it. */
-export async function installIngress(cluster: Cluster, address = ingressAddress): Promise<void> {
+export async function loadIngressImage(cluster: Cluster): Promise<void> {
   const traefik = condaProgram("traefik");
   if (!traefik) throw new Error("Traefik is missing; ./run packages installs it");
   const archive = join(cluster.state, "traefik.tar");
@@ -67,8 +70,13 @@ export async function installIngress(cluster: Cluster, address = ingressAddress)
     "--global.checkNewVersion=false",
   ];
   // ldd does not name its loader, which the second program brings.
-  await writeImages(archive, { [image]: [traefik, ...flags] }, [traefik, "/bin/sleep"]);
-  for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", archive);
+  await writeImages(archive, { [ingressImage]: [traefik, ...flags] }, [traefik, "/bin/sleep"]);
+  await cluster.importImages(archive);
+}
+
+/** Resolves when the client gets an answer through it. */
+export async function installIngress(cluster: Cluster, address = ingressAddress): Promise<void> {
+  await loadIngressImage(cluster);
   await cluster.apply(ingressManifest(address));
   await cluster.kubectl("rollout", "status", "daemonset/traefik");
   await eventually(

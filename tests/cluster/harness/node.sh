@@ -1,8 +1,8 @@
 #!/bin/bash
 # node.sh STATE NAME KUBELET KUBE-PROXY
 #
-# A node from its boot on: containerd, kubelet and kube-proxy, configured by the files in STATE/NAME. Start it in the
-# node's network namespace. Only STATE/NAME/lib and the logs survive a power cut.
+# A node from its boot on: containerd, kubelet and kube-proxy, and on a server the control plane, configured by the files in
+# STATE/NAME. Start it in the node's network namespace. Only STATE/NAME/lib and the logs survive a power cut.
 set -euo pipefail
 state=$1 name=$2 kubelet=$3 proxy=$4
 own=$state/$name logs=$state/logs/$name
@@ -97,10 +97,14 @@ mkdir -p "$own/lib" "$own/etc" "$own/etc.work" "$logs"
 mount --bind "$own/lib" /var/lib
 mount --bind "$logs" /var/log
 mount -t overlay -o "lowerdir=/etc,upperdir=$own/etc,workdir=$own/etc.work" etc /etc
+[ ! -e "$own/kubeconfig" ] || mount --bind "$own/kubeconfig" "$state/kubeconfig"
 mount --make-rshared /
 echo "$pid" >"$state/$name.pid"
 
 bash -e "$own/boot.sh"
+for script in "$own"/control_plane/*; do
+  [ ! -e "$script" ] || service "$(basename "$script")" bash "$script"
+done
 service containerd containerd --config "$own/containerd.toml"
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done
 for image in "$state"/images/*.tar; do ctr -n k8s.io images import "$image"; done

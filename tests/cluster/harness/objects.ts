@@ -99,3 +99,18 @@ export function dualStackService(
     },
   };
 }
+
+/** A ServiceAccount, and its binding to a ClusterRole. */
+export function accountWithRole(name: string, namespace: string, role: string): object[] {
+  const apiGroup = "rbac.authorization.k8s.io";
+  return [
+    { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } },
+    {
+      apiVersion: `${apiGroup}/v1`,
+      kind: "ClusterRoleBinding",
+      metadata: { name },
+      roleRef: { apiGroup, kind: "ClusterRole", name: role },
+      subjects: [{ kind: "ServiceAccount", name, namespace }],
+    },
+  ];
+}

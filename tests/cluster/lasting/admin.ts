@@ -32,7 +32,7 @@ export function adminOf(cluster: Cluster): Admin {
 }
 
 /** A Pod's status still says "ready" after a short shutdown, so the container must have started after `since`. */
-function untilReady(cluster: Cluster, node: string, label: string, since = 0): Promise<boolean> {
+export function untilReady(cluster: Cluster, node: string, label: string, since = 0): Promise<boolean> {
   const query = new URLSearchParams({ labelSelector: label, fieldSelector: `spec.nodeName=${node}` });
   const isReady = async (): Promise<boolean> => {
     const { items } = JSON.parse(await cluster.kubectl("get", "--raw", `/api/v1/pods?${query}`));

@@ -21,8 +21,8 @@ import {
   type Stream,
   type User,
 } from "../../lasting/site.ts";
-import { objectsOf, servicesOf, type WatchedService } from "../../lasting/workload.ts";
-import { cardsIn, nodesOf } from "../../network/shapes.ts";
+import { innerServicesOf, objectsOf, servicesOf, type WatchedService } from "../../lasting/workload.ts";
+import { cardsIn, hasServersOnNodes, nodesOf } from "../../network/shapes.ts";
 import { AuditLog } from "../harness/audit.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { asns } from "../harness/configuration.ts";
@@ -31,8 +31,10 @@ import { fillNode } from "../harness/injections.ts";
 import { drainable } from "../harness/objects.ts";
 import { Terminal } from "../harness/terminal.ts";
 import { adminOf } from "./admin.ts";
+import { CallingPod } from "./calling_pod.ts";
 import { inflict } from "./damage.ts";
 import { loadContainer, loadPorts, loadVolumes, startLoad, startStreams } from "./load.ts";
+import { platformPods, preparePlatform } from "./platform.ts";
 import { userOf } from "./user.ts";
 
 const connectionsPerService = 20;
@@ -64,6 +66,8 @@ export class ClusterSite implements Site {
   readonly statuses: { readonly at: number; readonly status: Status; readonly stderr: string }[] = [];
   readonly #cluster: Cluster;
   readonly #services: readonly WatchedService[];
+  /** It exists only on the shapes with cluster IPs to call. */
+  readonly #callingPod: CallingPod | undefined;
   #usedPorts = 0;
 
   private constructor(
@@ -75,6 +79,7 @@ export class ClusterSite implements Site {
   ) {
     this.#cluster = installed.cluster;
     this.#services = servicesOf(this.#cluster.shape);
+    if (innerServicesOf(this.#cluster.shape).length > 0) this.#callingPod = new CallingPod(this.#cluster);
     this.admin = adminOf(this.#cluster);
     this.user = userOf(this.#cluster, workload);
   }
@@ -96,12 +101,14 @@ export class ClusterSite implements Site {
       drainable(node, "web", container, hasLoad ? { volumes: loadVolumes } : {}),
     );
     const objects = [...objectsOf(shape, router, asns, hasLoad ? loadPorts : []), ...workload];
+    if (hasServersOnNodes(shape)) objects.push(...platformPods(shape));
     const addresses = servicesOf(shape).map(({ address }) => address);
     const installed = await Installed.start(program, objects, addresses, {
       shape,
       router,
       hosts,
       spreadsControllers: true,
+      prepare: hasServersOnNodes(shape) ? preparePlatform : undefined,
     });
     const site = new ClusterSite(
       installed,
@@ -113,8 +120,10 @@ export class ClusterSite implements Site {
     return site;
   }
 
-  damage(damage: Damage): Promise<() => Promise<unknown>> {
-    return inflict(this.#cluster, damage);
+  async damage(damage: Damage): Promise<() => Promise<unknown>> {
+    const resume = await this.#callingPod?.pauseIfAmong(damage.off ?? []);
+    const repair = await inflict(this.#cluster, damage);
+    return () => repair().then(resume);
   }
 
   async fillNodes(): Promise<AsyncDisposable> {
@@ -136,17 +145,29 @@ export class ClusterSite implements Site {
       { addresses, everyMs: requestEveryMs, hasFreshPorts: true },
     ]);
     await callers.begin();
-    return { lost: async () => this.#byName(await callers.lost()), [Symbol.asyncDispose]: callers.end };
+    await this.#callingPod?.begin();
+    return {
+      lost: async () => ({ ...this.#byName(await callers.lost()), ...(await this.#callingPod?.lost()) }),
+      [Symbol.asyncDispose]: () => Promise.all([callers.end(), this.#callingPod?.end()]),
+    };
   }
 
   /** If the connections cannot be opened, as while the only node is off, all of them count as broken. */
   async holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>> {
-    const { addresses } = this.installed;
-    await using held = await this.#openConnections(patienceMs[counted ?? "usual"]).catch(() => undefined);
+    const answerWithinMs = patienceMs[counted ?? "usual"];
+    await using outside = await this.#openConnections(answerWithinMs).catch(() => undefined);
+    await using inside = await this.#callingPod
+      ?.hold(connectionsPerService, answerWithinMs)
+      .catch(() => undefined);
     await work();
-    const results = await held?.end();
+    const results = Object.assign({}, ...(await Promise.all([outside?.end(), inside?.end()])));
     const broken = counted === "resets" ? "closed" : "cut";
-    return this.#byName(addresses.map((address) => results?.[address][broken] ?? connectionsPerService));
+    return Object.fromEntries(
+      [...this.#services, ...(this.#callingPod?.heldServices ?? [])].map(({ name, address }) => [
+        name,
+        results[address]?.[broken] ?? connectionsPerService,
+      ]),
+    );
   }
 
   /** Another program has no such command. Where no promise applies, only the client decides whether the cluster is healthy. */

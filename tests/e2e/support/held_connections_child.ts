@@ -6,7 +6,7 @@ import { connect, type Socket } from "node:net";
 
 export interface Held {
   readonly connections: number;
-  /** Reset, closed by the other end, or without an answer in time. */
+  /** Reset, closed by the other end, without an answer in time, or answered with a proxy's error. */
   cut: number;
   /** The number of connections in `cut` that the other end has reset or closed. */
   closed: number;
@@ -85,7 +85,11 @@ function ask(socket: Socket): Promise<boolean> {
       socket.off("data", answered).off("close", failed);
       resolve(isAnswered);
     };
-    const answered = (): void => finish(true);
+    const answered = (head: Buffer): void => {
+      // An ingress keeps the client's connection when its own to the Pod breaks, and answers with a 5xx status.
+      if (/^HTTP\/1\.\d 5/.test(`${head}`)) socket.destroy();
+      finish(!socket.destroyed);
+    };
     const failed = (): void => finish(false);
     const timer = setTimeout(failed, patienceMs);
     socket.on("data", answered).on("close", failed);
