@@ -118,6 +118,11 @@ export class GivingWay<Address> {
     return undefined;
   }
 
+  /** Whether the address was left to a rival, which has fallen silent since. */
+  isRetaken(address: Address): boolean {
+    return this.#retaken.has(address);
+  }
+
   forget(address: Address): void {
     this.#retaken.delete(address);
     this.#stopAsking(address);

@@ -341,12 +341,22 @@ export class Layer2 implements Timed {
   /** Looks for a request after each address, which costs a fraction of sending the address's frames. */
   #announceDue(port: Port, now: SteadyMs): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
-      if (this.options.hearsNothing() && this.#reports.isAnnounced(entry)) continue;
+      if (this.options.hearsNothing() && this.#hasHadItsOneAnnouncement(entry, port)) continue;
       const singleFrames = port.schedule.singleFramesOf(entry);
       if (this.#frames.announce(port, entry, now, singleFrames)) this.handover.announced(entry, now);
       this.#serve(port, 1, now);
       if (!this.ports.has(port)) return;
     }
+  }
+
+  /**
+   * A node that hears nothing announces an address on one card, because a working node may have it on the others. If it has taken the
+   * address back from a rival that fell silent, clients still have that rival's MAC, so it announces it on each card.
+   */
+  #hasHadItsOneAnnouncement(entry: Owned, port: Port): boolean {
+    return this.#givingWay.isRetaken(entry)
+      ? this.#reports.isAnnouncedOn(entry, port)
+      : this.#reports.isAnnounced(entry);
   }
 
   #serve(port: Port, framesMax: number, now: SteadyMs): void {

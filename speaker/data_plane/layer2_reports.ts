@@ -78,6 +78,10 @@ export class Layer2Reports {
     return (this.#announcedOn.get(entry)?.length ?? 0) > 0;
   }
 
+  isAnnouncedOn(entry: Owned, port: { index: number }): boolean {
+    return this.#announcedOn.get(entry)?.some(({ index }) => index === port.index) ?? false;
+  }
+
   /** Reports that another host uses the address. */
   conflict(
     entry: Owned,
