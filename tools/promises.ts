@@ -119,8 +119,8 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
   {
     what: { en: "The address that carries the load", ko: "부하를 받는 주소" },
     promise: {
-      en: "It stays on its node, and loses requests.",
-      ko: "그 노드에 남으며 요청 일부가 실패합니다.",
+      en: "It loses requests. It stays on its node, unless Kubernetes [sets the node's Pods NotReady](overload.md#limits).",
+      ko: "요청 일부가 실패합니다. 쿠버네티스가 [그 노드의 파드를 NotReady로 설정](overload.md#한계)하지 않는 한 그 노드에 남습니다.",
     },
   },
   {
@@ -150,10 +150,16 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
  */
 export const safeModeTolerance = { outageSeconds: 2, connections: 2, deviations: 3 } as const;
 
+/**
+ * The failover delay of the default settings. A connection that breaks after its Service's requests have failed for this long does not
+ * count against those settings, if safe mode keeps failing the requests for longer.
+ */
+export const promisedMoveSeconds = 5;
+
 /** The shortest outage that is always recorded, by what shows it. docs/incidents.md has these figures, where a check's interval is 30 s. */
 export const shortestOutageSeconds = { failover: 1, objects: 7, check: 45, partial: 60 } as const;
 
-/** A case in which a Service may deliberately do worse than in safe mode. tests/lasting/compared_rule.ts knows no other exception. */
+/** A case in which a Service may deliberately do worse than in safe mode. tests/lasting/compared_rule.ts applies it. */
 export interface Trade {
   readonly when: Translated;
   readonly cost: Translated;

@@ -21,8 +21,9 @@ const bootsApartMs = 2_000;
 export type Harm = Readonly<Record<string, ServiceHarm>>;
 
 export interface ServiceHarm {
-  readonly requests: number;
-  readonly connections: number;
+  /** When each failed request has begun, and when each connection has broken, in milliseconds after the start of the faults. */
+  readonly requests: readonly number[];
+  readonly connections: readonly number[];
   /** The nodes that have received the requests of a layer 2 Service, beginning with the one before the faults. */
   readonly nodes: readonly string[];
 }
@@ -45,16 +46,22 @@ export async function measureHarm(
   const watch = setInterval(async () => placements.push(await site.announcers()), placementEveryMs);
   // One lost ARP reply or BGP message can stall all connections of a Service, so chance would decide which half has more stalls.
   const counted = hasRandomLoss(round) && !isSafeMode ? "resets" : undefined;
-  const broken = await site.holdConnections(async () => {
+  const startedAt = Date.now();
+  await site.holdConnections(async () => {
     await disturb(site, round);
     clearInterval(watch);
     await Bun.sleep(phaseMs.recovery);
   }, counted);
+  const sinceStart = (times: readonly number[]): number[] => times.map((at) => at - startedAt);
+  const breaks = site.breaks();
   const lost = Object.entries(await client.lost());
   return Object.fromEntries(
     lost.map(([name, times]) => {
       const nodes = new Set(placements.flatMap((each) => each[name] ?? []));
-      return [name, { requests: times.length, connections: broken[name], nodes: [...nodes] }];
+      return [
+        name,
+        { requests: sinceStart(times), connections: sinceStart(breaks[name] ?? []), nodes: [...nodes] },
+      ];
     }),
   );
 }

@@ -64,7 +64,7 @@ async function playUnderLoad(
     };
     work?.then(finish, finish);
     for (; Date.now() < endsAt; await Bun.sleep(1_000))
-      placements.push({ at: Date.now(), nodes: await site.announcers() });
+      placements.push(await placementAfter(placements.at(-1), site));
     await work;
   };
   // The repair comes after the end of the load, because the stack is unwound in reverse.
@@ -111,13 +111,22 @@ async function playOnSlowLinks(
   const placements: loadRules.Placement[] = [];
   await using _load = await site.addLoad(round.load);
   for (; Date.now() < startedAt + slowLinksMs; await Bun.sleep(1_000))
-    placements.push({ at: Date.now(), nodes: await site.announcers() });
+    placements.push(await placementAfter(placements.at(-1), site));
   const status = await site.status();
   const violations = [
     ...loadRules.loadStays(round, { placements, changes: [] }),
     ...statusShowsLoad(status, network, round, placements[0].nodes),
   ];
   return { violations, losses: lossesSince(startedAt, await client.lost()) };
+}
+
+async function placementAfter(
+  last: loadRules.Placement | undefined,
+  site: Site,
+): Promise<loadRules.Placement> {
+  const placement = { at: Date.now(), nodes: await site.announcers() };
+  const hasMoved = last && !Bun.deepEquals(last.nodes, placement.nodes);
+  return hasMoved ? { ...placement, notReady: await site.notReadyNodes() } : placement;
 }
 
 /** Rule 2: `status` says which node loses packets, and names the busiest address. */

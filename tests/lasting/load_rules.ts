@@ -10,6 +10,8 @@ import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
 export interface Placement {
   readonly at: number;
   readonly nodes: Readonly<Record<string, string | undefined>>;
+  /** The nodes that Kubernetes has set NotReady. They are looked up only if an address has just moved. */
+  readonly notReady?: readonly string[];
 }
 
 /** What a round has seen from the start of the load. `changes` are the times of the fault, or of the planned steps. */
@@ -22,19 +24,36 @@ export interface Observed {
 /** Placements are looked up once a second, and a request can fail for a second. */
 const slackMs = 2_000;
 
-/** Rule 5: the address that carries the load moves only if a fault or the admin makes it. */
+/** Rule 5: the address that carries the load moves only if a fault, the admin or Kubernetes makes it. */
 export function loadStays({ load }: LoadRound, { placements, changes }: Omit<Observed, "lost">): string[] {
   const visits = visitsOf(load, placements);
-  const isEarly = visits[1]?.at < (changes[0] ?? Infinity);
+  const moves = load.service?.policy === "Local" ? withoutMovesByKubernetes(visits) : visits.slice(1);
+  const isEarly = moves[0]?.at < (changes[0] ?? Infinity);
   // A restarted speaker hands its addresses over, and takes them back.
-  if (!isEarly && visits.length - 1 <= 2 * changes.length) return [];
+  if (!isEarly && moves.length <= 2 * changes.length) return [];
   return [`rule 5: the load has moved from ${visits.map(({ node }) => node).join(" to ")}`];
 }
 
-/** The nodes that have announced the loaded address one after the other, each with the time of its arrival. */
-function visitsOf(load: Load, placements: readonly Placement[]): { at: number; node: string }[] {
+/** The arrival of the loaded address on a node. */
+interface Visit extends Omit<Placement, "nodes"> {
+  readonly node: string;
+}
+
+/** A `Local` address must leave a node whose Pods Kubernetes has set NotReady, and returns when they are ready again. */
+function withoutMovesByKubernetes(visits: readonly Visit[]): Visit[] {
+  const leftByForce = new Set<string>();
+  return visits.slice(1).filter(({ node, notReady = [] }, index) => {
+    const from = visits[index].node;
+    const isReturn = leftByForce.delete(node);
+    if (notReady.includes(from)) leftByForce.add(from);
+    return !isReturn && !leftByForce.has(from);
+  });
+}
+
+/** The nodes that have announced the loaded address, one after the other. */
+function visitsOf(load: Load, placements: readonly Placement[]): Visit[] {
   return placements
-    .map(({ at, nodes }) => ({ at, node: nodes[load.service?.name] }))
+    .map(({ at, nodes, notReady }) => ({ at, node: nodes[load.service?.name], notReady }))
     .filter(({ node }) => node !== undefined)
     .filter(({ node }, index, all) => node !== all[index - 1]?.node);
 }

@@ -137,6 +137,10 @@ export interface Site {
    * connections to the cluster IPs with TCP too. A connection through the ingress also breaks if the ingress answers with an error.
    */
   holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>>;
+  /** When each held connection has broken, by the name of the Service. Only the simulator knows this. */
+  breaks?(): Record<string, number[]>;
+  /** The nodes that Kubernetes has set NotReady, together with their Pods. The list is empty if no server answers. */
+  notReadyNodes(): Promise<string[]>;
   /** The command asks a server that works. If there is none, the result has an exit code other than 0, and no Services or problems. */
   status(): Promise<Status>;
   /** `status`, and the `health` that `metallb explain --json` gives each Service, by its name. */

@@ -162,7 +162,7 @@ async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
   }
   const [usual, safe] = harms;
   const losses = Object.keys(safe).map(
-    (service) => `${service} ${usual[service].requests}:${safe[service].requests}`,
+    (service) => `${service} ${usual[service].requests.length}:${safe[service].requests.length}`,
   );
   return { description, losses, violations: isNoWorse(network.shape, round, options.compare, usual, safe) };
 }

@@ -115,6 +115,7 @@ if (isAll)
       ["an isolated node whose second card cannot send", "second-card --seed 4030"],
       ["a dead node beside one whose gateway comes and goes", "edge-nodes --seed 4040"],
       ["an isolated node that takes its addresses back on its second card", "second-card --seed 7031"],
+      ["a failover after which safe mode elects a node in the other rack", "two-racks --seed 7039"],
       ["a node that returns for one second in nine", "flat --seed 3036"],
     ])("with the default settings, %s does no more harm than in safe mode", (_, round) =>
       expectPassed(`--compare default --shape ${round}`),

@@ -216,6 +216,11 @@ export class ClusterSite implements Site {
     return Object.fromEntries(atLayer2.map(({ name, address }) => [name, nodeFor(address)]));
   }
 
+  async notReadyNodes(): Promise<string[]> {
+    const listed = await this.#cluster.kubectl("get", "nodes", "--request-timeout=2s").catch(() => "");
+    return Array.from(listed.matchAll(/^(\S+) +NotReady/gm), ([, node]) => node);
+  }
+
   async writesSince(time: number): Promise<string[]> {
     const writes = await AuditLog.writesSince(this.#cluster.state, time);
     return writes.filter((write) => !/^controller \w+ leases\b/.test(write));

@@ -35,7 +35,7 @@ import { addDevice } from "./devices.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
 import { startStreams } from "./streams.ts";
-import { type Connection, Traffic } from "./traffic.ts";
+import { Traffic } from "./traffic.ts";
 import { SimulatedUser } from "./user.ts";
 
 const connectionsPerService = 20;
@@ -73,6 +73,7 @@ export class SimulatedSite implements Site {
   readonly #services: readonly WatchedService[];
   readonly #traffic: Traffic;
   readonly #writes: { at: number; text: string }[] = [];
+  #breaks: Record<string, number[]> = {};
 
   constructor(
     private readonly lan: Lan,
@@ -199,15 +200,15 @@ export class SimulatedSite implements Site {
       .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
       .filter(Boolean);
     const answeredAt = new Map(all.map((connection) => [connection, Date.now()]));
-    const broken = new Set<Connection>();
+    const breaks = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
     const timer = setInterval(() => {
       for (const [connection, lastAt] of answeredAt) {
         const outcome = traffic.send(connection);
         if (outcome === "answered") answeredAt.set(connection, Date.now());
         else if (outcome === "reset" || (!counted && Date.now() > lastAt + patienceMs)) {
           answeredAt.delete(connection);
-          broken.add(connection);
           const { service, owner } = connection;
+          breaks[service.name].push(Date.now());
           this.lan.scheduler.trace("client", `loses a connection to ${service.name} on ${owner.name}`);
         }
       }
@@ -215,10 +216,17 @@ export class SimulatedSite implements Site {
     await work();
     clearInterval(timer);
     for (const [connection, lastAt] of answeredAt)
-      if (!counted && Date.now() > lastAt + segmentEveryMs) broken.add(connection);
-    return Object.fromEntries(
-      this.#services.map((each) => [each.name, [...broken].filter(({ service }) => service === each).length]),
-    );
+      if (!counted && Date.now() > lastAt + segmentEveryMs) breaks[connection.service.name].push(Date.now());
+    this.#breaks = breaks;
+    return Object.fromEntries(Object.entries(breaks).map(([name, { length }]) => [name, length]));
+  }
+
+  breaks(): Record<string, number[]> {
+    return structuredClone(this.#breaks);
+  }
+
+  async notReadyNodes(): Promise<string[]> {
+    return this.#nodes.filter(({ isReady }) => !isReady).map(({ host }) => host.name);
   }
 
   async status(): Promise<Status> {
