@@ -6,6 +6,7 @@ import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
 import { watchOwnSlices } from "./own_slices.ts";
+import { ServiceScope } from "./service_scope.ts";
 import { watchSpeakerServices } from "./speaker_services.ts";
 import { type KubeClient, type KubeObject, resources, speakerSelector } from "./types.ts";
 import {
@@ -74,10 +75,11 @@ export function watchForSpeaker(
   const sliceView = options.keepsPods ? steeredSliceView : announcedSliceView;
   const { namespace, keepsPodsOf: node } = options;
   const watch = watcher(options);
-  const services = watchSpeakerServices(options);
-  return {
+  const scope = new ServiceScope(options.keepsPods === true);
+  const services = watchSpeakerServices(options, scope);
+  const caches = {
     services,
-    slices: watchOwnSlices(options, services, (object) => {
+    slices: watchOwnSlices({ ...options, scope }, services, (object) => {
       const view = sliceView(object);
       // A speaker needs the addresses of the API servers to avoid a dead one.
       if (view.service === apiService) return { ...countedSliceView(object), ...view };
@@ -94,6 +96,8 @@ export function watchForSpeaker(
     /** For the passwords of BGPPeers. */
     secrets: watch({ resource: resources.secrets, namespace, project: secretFacts }),
   };
+  scope.follow(caches);
+  return caches;
 }
 
 export type ControllerCaches = ReturnType<typeof watchForController>;

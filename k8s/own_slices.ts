@@ -5,6 +5,7 @@ import { apiService } from "#core/delivery/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import type { ClusterOptions } from "./cluster.ts";
 import { createInformer, type Informer } from "./informer.ts";
+import type { ServiceScope } from "./service_scope.ts";
 import { type KubeClient, type KubeObject, resources } from "./types.ts";
 import { countedSliceView } from "./views/announced.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
@@ -24,10 +25,18 @@ export function isNeeded(view: ServiceView, ownNamespace: string): boolean {
 
 /**
  * The EndpointSlices of at least the needed Services. If most slices are of others, the API server selects ours by name. A
- * new Service then costs a list of its slices and a new watch, which both run while the controller allocates its address.
+ * new Service then costs a list of its slices and a new watch, which both run while the controller allocates its address. A speaker's
+ * `scope` can ask for all slices instead.
  */
 export function watchOwnSlices(
-  { client, namespace: ownNamespace, log, signal, clock }: ClusterOptions,
+  {
+    client,
+    namespace: ownNamespace,
+    log,
+    signal,
+    clock,
+    scope,
+  }: ClusterOptions & { readonly scope?: ServiceScope },
   services: Informer<ServiceView>,
   viewOf: (object: KubeObject) => EndpointSliceView,
 ): Informer<EndpointSliceView> {
@@ -46,14 +55,18 @@ export function watchOwnSlices(
     },
     after: services.whenAnswered(),
   });
-  slices.subscribe({
-    changed() {
-      if (selected || slices.size <= fewSlices.always + fewSlices.perService * needed.size) return;
-      selected = new Set(needed);
-      selectedMax = fewSlices.always + 2 * needed.size;
-      slices.select(selectorOf(selected));
-    },
-    removed() {},
+  const selectIfMany = (): void => {
+    if (selected || scope?.keepsAllSlices) return;
+    if (slices.size <= fewSlices.always + fewSlices.perService * needed.size) return;
+    selected = new Set(needed);
+    selectedMax = fewSlices.always + 2 * needed.size;
+    slices.select(selectorOf(selected));
+  };
+  slices.subscribe({ changed: selectIfMany, removed() {} });
+  scope?.onChange(() => {
+    if (!selected || !scope.keepsAllSlices) return selectIfMany();
+    selected = undefined;
+    slices.select(serviceLabel);
   });
   services.subscribe({
     changed(view, _, key) {

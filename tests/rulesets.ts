@@ -28,15 +28,25 @@ function pathOf(family: string) {
   };
 }
 
-/** The tables for one address, with a Service for each group of ports. */
-export function deadPodTables(address: string, groups: object[], mayReset = true) {
-  const services = groups.map(({ sources, ...group }) => {
+/** The tables for some addresses, with a Service for each group of ports. */
+export function deadPodTablesOf(
+  byAddress: Record<string, object[]>,
+  { mayReset = true, ingresses = [] } = {},
+) {
+  const serviceOf = ({ sources, inside, hasAffinity, ...group }) => {
     const ports = group.ports.map((port) => ({ protocol: group.protocol, port }));
-    return { ports, sources, groups: [group] };
-  });
+    return { ports, sources, inside, hasAffinity, groups: [group] };
+  };
   const tables = new DeadPodTables();
-  tables.update(new Map([[address, services]]));
+  tables.update(
+    new Map(Object.entries(byAddress).map(([address, groups]) => [address, groups.map(serviceOf)])),
+  );
+  tables.setIngresses(ingresses);
   return tables.state(mayReset);
+}
+
+export function deadPodTables(address: string, groups: object[], mayReset = true) {
+  return deadPodTablesOf({ [address]: groups }, { mayReset });
 }
 
 export function rulesetsOf(family: string) {
@@ -74,7 +84,14 @@ export function rulesetsOf(family: string) {
   return {
     counters: trafficTables({ counted: [address], open: [`${address} . tcp . 80`], moved: [moved] }, true),
     buckets: bucketTables({ node: "node1", ports: [port] }),
-    dead_pods: deadPodTables(address, [web, dns]),
+    dead_pods: deadPodTablesOf(
+      {
+        [address]: [web, dns],
+        [ip("10.96.0.80")]: [{ ...web, inside: "cluster-ip", hasAffinity: true }],
+        [pods[2].address]: [{ ...web, inside: "backend", ports: web.targetPorts, pods: pods.toReversed() }],
+      },
+      { ingresses: [ip("10.244.1.9")] },
+    ),
     egress: egressTables({
       sources: [
         {

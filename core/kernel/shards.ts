@@ -12,7 +12,7 @@ export type Elements = ReadonlyMap<string, NftElement>;
 const shardCount = 256;
 const emptyShard: Elements = new Map();
 
-/** Creates an empty set or map whose elements are in shards. Its keys must be concatenations. */
+/** Creates an empty set or map whose elements are in shards. */
 export function shardedSet(declaration: string): NftSet {
   const kind = declaration.includes(" : ") ? "map" : "set";
   return { kind, declaration, shards: new Array<Elements>(shardCount).fill(emptyShard) };
@@ -28,8 +28,7 @@ export function withElements(set: NftSet, byField: ReadonlyMap<string, Elements>
   for (const [index, entries] of Map.groupBy(byField, ([field]) => shardOf(field))) {
     const before = shards[index] ?? emptyShard;
     const after = new Map<string, NftElement>();
-    for (const [key, element] of before)
-      if (!byField.has(key.slice(0, key.indexOf(" ")))) after.set(key, element);
+    for (const [key, element] of before) if (!byField.has(firstFieldOf(key))) after.set(key, element);
     for (const [, elements] of entries) for (const [key, element] of elements) after.set(key, element);
     if (haveSameElements(before, after)) continue;
     shards[index] = after;
@@ -45,6 +44,11 @@ export function elementsOf({ elements, shards }: NftSet, other?: NftSet): Elemen
   for (const [index, shard] of shards.entries())
     if (shard !== other?.shards?.[index]) for (const [key, element] of shard) all.set(key, element);
   return all;
+}
+
+function firstFieldOf(key: string): string {
+  const end = key.indexOf(" ");
+  return end < 0 ? key : key.slice(0, end);
 }
 
 function shardOf(field: string): number {

@@ -18,6 +18,7 @@ export const clusterObjectsPart = essentialPart({
     "nodes",
     "services",
     "otherBlocks",
+    "hasAllServices",
     "readyPods",
     "localPods",
     "isSynced",
@@ -33,6 +34,7 @@ class ClusterObjects {
     services: new Table<KnownService>(neverSame),
     /** The address blocks with the cluster IPs of those Services that are not in `services`. */
     otherBlocks: new Table<true>(),
+    hasAllServices: false,
     readyPods: new Table<readonly ReadyPods[]>(),
     localPods: new Table<readonly LocalPod[]>(),
     isSynced: false,
@@ -60,6 +62,9 @@ class ClusterObjects {
     incumbent: (event, view) => this.#setIncumbent(event, view),
     "cluster-ip-block": ({ block }) => {
       this.#objects.otherBlocks.put(block, true);
+    },
+    "service-scope": ({ hasAllServices }) => {
+      this.#objects.hasAllServices = hasAllServices;
     },
     endpoints: ({ service, endpoints, pods, local }) => {
       updateService(this.#objects.services, service, { endpoints });

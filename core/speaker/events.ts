@@ -45,6 +45,8 @@ export type SpeakerEvent =
   | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }
   /** A Service that the speaker does not otherwise track has a cluster IP in this block of addresses. */
   | { type: "cluster-ip-block"; block: string }
+  /** The speaker has begun or stopped to watch the endpoints of every Service in the cluster. */
+  | { type: "service-scope"; hasAllServices: boolean }
   | {
       type: "endpoints";
       service: string;

@@ -40,6 +40,8 @@ export interface ProvidedValues {
   readonly services: Rows<KnownService>;
   /** The `clusterIpBlocks` of the Services that are not in {@link services}. */
   readonly otherBlocks: Rows<true>;
+  /** Whether the speaker watches the endpoints of every Service in the cluster. */
+  readonly hasAllServices: boolean;
   /** The ready Pods of each Service. The table is empty without NET_ADMIN, as is {@link localPods}. */
   readonly readyPods: Rows<readonly ReadyPods[]>;
   /** All Pods of each Service that run on this node. */
@@ -103,6 +105,8 @@ export interface ProvidedValues {
   readonly removedPods: readonly { readonly service: string; readonly slice: ReadyPods }[];
   /** Why the kernel refuses the rules that avoid those Pods. */
   readonly deadPodsError: string | undefined;
+  /** Whether these rules also cover cluster IPs and the connections of an ingress. */
+  readonly avoidsInsideCluster: boolean;
   /** Whether the hold-down is over. That is the time after a membership change in which speakers do not yet act on it. */
   readonly isHoldDownOver: boolean;
   readonly holdDownUntilMs: SteadyMs;

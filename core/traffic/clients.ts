@@ -125,7 +125,7 @@ export function ownAddresses(family: Family): NftSet {
   return nftSet(`type ifname : ${nftSyntax[family].type};`);
 }
 
-/** Fills in the clients' interfaces and the node's addresses in every table that has {@link clientSets}. */
+/** Fills in the clients' interfaces and the node's addresses in every table that has the set `interfaces`. */
 export function withClients(state: KernelState, clients: Clients | undefined): KernelState {
   if (!clients || !state.tables) return state;
   const filled = (table: NftTable, name: TableName): NftTable => {
@@ -147,6 +147,6 @@ export function withClients(state: KernelState, clients: Clients | undefined): K
   };
   const tables = state.tables
     .entries()
-    .map(([name, table]) => [name, table.sets.has("macs") ? filled(table, name) : table] as const);
+    .map(([name, table]) => [name, table.sets.has("interfaces") ? filled(table, name) : table] as const);
   return { ...state, tables: new Map(tables) };
 }

@@ -1,30 +1,11 @@
 /*
- * The nftables chains that keep requests away from a dead node's Pods until Kubernetes stops listing them as ready. They choose a
- * working Pod before kube-proxy can choose one, because the first NAT chain that translates a connection wins. Packets that they do
- * not translate are left to kube-proxy.
+ * The nftables chains that keep requests away from a dead node's Pods until Kubernetes stops listing them as ready. The chains are the
+ * same for all Services, and everything else is in maps (dead_pod_tables.ts).
  *
- * The problem. The rules must be in the kernel before a node dies (dead_node_set.ts), so they must follow every change of a Pod. A
- * chain for each Service, as kube-proxy has, would need a run of `nft` for each change.
- *
- * The method. The chains are the same for all Services, and everything else is in maps (dead_pod_tables.ts). The ports that have
- * the same Pods form a group, and each Pod has a numbered slot in it. The rules draw a slot at random, and draw again if the slot is
- * empty or its Pod is on a dead node. nftables has no variables, so the packet's priority carries the result of each step.
- *
- * An example. The ports 80 and 443 of 192.0.2.1 have three Pods, and a SYN for port 443 arrives:
- *
- *     step          key                        priority
- *     groups        192.0.2.1 . tcp . 443      50:3        The group is named after port 80 (0x50), and has the slots 0 to 3.
- *     the draw                                 50:2        Each bit of the 3 is cleared with a chance of one half.
- *     slots         192.0.2.1 . tcp . 50:2     1a:bcde     This is Pod 1 on the node with the number a:bcde.
- *     dead_nodes    a:bcde                                 If the node is in the set, the rules draw again.
- *     pods          192.0.2.1 . 1a:bcde                    DNAT goes to this address, and to the port in `target_ports`.
- *
- * The draw works bit by bit, because nftables computes only with constants. A drawn number cannot be part of a key either: the
- * node's own nft also reads our maps, and version 0.9.8 crashes on an integer in a concatenation.
+ * Read rulesets/dead_pods.nft first. It has the rules as text, and explains at its top how they choose a Pod, and why in this way.
  */
-import { formatClassId, isLeaseOver, type NftChain } from "#core/kernel/mod.ts";
+import { formatClassId, isLeased, isLeaseOver, type NftChain } from "#core/kernel/mod.ts";
 import type { AddressRange, Family } from "#core/net/mod.ts";
-import { unlessFromClient } from "./clients.ts";
 import { clearPriority, deadNodeChains, isNodeAlive, isNodeDead, isNoNodeDead } from "./dead_node_set.ts";
 import { acceptKnownConnections, nftSyntax } from "./forwarding.ts";
 import { interval } from "./return_rules.ts";
@@ -36,44 +17,87 @@ export const orderedSlots = 16;
 /** More than half of the slots are filled, so with half of the Pods dead, all these draws fail for 1 of 10,000 connections. */
 const randomDraws = 32;
 /** The priorities are explained in docs/internals/kernel.md. */
-const priorities = { prerouting: -104, forward: -1, forwarded: 99, postrouting: 101 } as const;
+const priorities = {
+  earlyReset: -106,
+  translation: -104,
+  forward: -1,
+  forwarded: 99,
+  postrouting: 101,
+} as const;
 /**
  * The packet mark with which kube-proxy requests masquerading by default. In iptables mode, only packets with it pass a
  * FORWARD policy of DROP. If the firewall drops one of our packets, the retransmission is left to kube-proxy, and later
  * packets get the packet mark with which that one passed.
  */
 const masqueradeMark = "0x4000";
+const requestMasquerading = `meta mark set meta mark | ${masqueradeMark}`;
 const hasPorts = "meta l4proto { tcp, udp, sctp }";
+const isFirstPacket = `ct status & confirmed == 0 ${hasPorts}`;
+/** The node's own packets have no incoming interface. */
+const isFromPod = "iif != 0 iifname != @interfaces";
+const inHealthyCluster = `${isNoNodeDead} accept`;
 
 /** Returns the chains that all Services share. */
 export function commonChains(family: Family): Record<string, NftChain> {
-  return { ...deadNodeChains, ...entryChains(family), ...drawChains(family), ...laterChains(family) };
+  return {
+    ...deadNodeChains,
+    ...entryChains(family),
+    ...drawChains(family),
+    ...filterChains(family),
+    ...sourceChains(family),
+  };
 }
 
 /**
  * Returns the chain for the ports of a Service with source ranges. The rule checks the ranges itself, because kube-proxy in iptables
  * mode would check them too late.
  */
-export function choiceRule(family: Family, sources: readonly AddressRange[]): string {
-  if (sources.length === 0) return "return";
-  return `${nftSyntax[family].ip} saddr { ${sources.map(interval).join(", ")} } goto at_random`;
+export function sourceRangesChain(family: Family, sources: readonly AddressRange[]): NftChain {
+  if (sources.length === 0) return { rules: ["return"] };
+  return { rules: [`${nftSyntax[family].ip} saddr { ${sources.map(interval).join(", ")} } goto at_random`] };
+}
+
+/**
+ * Returns the chain for the ports of a Service with session affinity. It leaves a client to kube-proxy until kube-proxy has chosen a
+ * dead Pod for it. A hash of the client's address then chooses among the Pods with these numbers, so every node chooses the same one.
+ */
+export function affinityChain(family: Family, podNumbers: readonly string[]): NftChain {
+  if (podNumbers.length === 0) return { rules: ["return"] };
+  const { ip } = nftSyntax[family];
+  const pods = podNumbers.map((number, at) => `${at} : ${number}`).join(", ");
+  const loadByHash = `meta priority set jhash ${ip} saddr mod ${podNumbers.length} seed 1 map { ${pods} }`;
+  return {
+    feature: "affinity",
+    rules: [`${frontOf(family)} . ${ip} saddr @stuck ${loadByHash} ${isNodeAlive} goto to_pod`],
+  };
 }
 
 /** These chains decide whether the rules choose the Pod of a new connection. */
 function entryChains(family: Family): Record<string, NftChain> {
   const { ip } = nftSyntax[family];
   const front = frontOf(family);
+  const whileNodeIsDead = [inHealthyCluster, `${isLeaseOver} accept`, "goto new_connection"];
   return {
     prerouting: {
-      hook: { type: "nat", name: "prerouting", priority: priorities.prerouting },
+      hook: { type: "nat", name: "prerouting", priority: priorities.translation },
+      rules: whileNodeIsDead,
+    },
+    from_node: {
+      hook: { type: "nat", name: "output", priority: priorities.translation },
+      rules: whileNodeIsDead,
+    },
+    new_connection: {
       rules: [
-        `${isNoNodeDead} accept`,
-        `${isLeaseOver} accept`,
         `${front} . ${ip} saddr . th sport @chosen accept`,
-        // A request from a Pod is left to kube-proxy until kube-proxy has chosen a dead Pod for it.
-        `${front} . ${ip} saddr @stuck ${loadGroup(family)} goto steer`,
-        ...unlessFromClient("accept"),
+        `${ip} daddr @backends goto to_backend`,
         `${loadGroup(family)} goto steer`,
+      ],
+    },
+    to_backend: {
+      rules: [
+        `${ip} saddr != @ingresses accept`,
+        `${selectSlot(family, 0)} ${loadPod(family)} ${isNodeDead} jump at_random`,
+        clearPriority,
       ],
     },
     steer: { rules: ["jump if_affected", clearPriority] },
@@ -102,9 +126,13 @@ function drawChains(family: Family): Record<string, NftChain> {
     random_slot: { rules: [loadGroup(family), ...clearBits, "goto try_slot"] },
     in_order: { rules: times(orderedSlots, (slot) => `${selectSlot(family, slot)} jump try_slot`) },
     try_slot: { rules: [`${loadPod(family)} ${isNodeAlive} goto to_pod`] },
+    // As with kube-proxy, a Pod keeps its source address inside the cluster, so that network policies see it.
     to_pod: {
       rules: [
-        `update @chosen { ${front} . ${ip} saddr . th sport } meta mark set meta mark | ${masqueradeMark} goto translate`,
+        `${ip} daddr @backends goto translate`,
+        `${ip} daddr @cluster_ips ${isFromPod} goto translate`,
+        `${ip} daddr != @cluster_ips update @chosen { ${front} . ${ip} saddr . th sport }`,
+        `${requestMasquerading} goto translate`,
       ],
     },
     translate: {
@@ -116,24 +144,27 @@ function drawChains(family: Family): Record<string, NftChain> {
   };
 }
 
-/** These chains see a packet after its Pod was chosen, by these rules or by kube-proxy. */
-function laterChains(family: Family): Record<string, NftChain> {
+/** These chains see a packet after its Pod was chosen, by these rules or by kube-proxy, and end the connections to dead Pods. */
+function filterChains(family: Family): Record<string, NftChain> {
   const { ip } = nftSyntax[family];
-  const original = `ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
-  const connection = `${original} . ${ip} saddr . th sport`;
-  const isChosen = `ct status & confirmed == 0 ${hasPorts} ${connection} @chosen`;
-  const inHealthyCluster = `${isNoNodeDead} accept`;
   const toDeadPod = `ct direction original ${hasPorts} ct original ${ip} daddr . ${ip} daddr @dead_pods goto to_dead_pod`;
+  const isTranslatedToDeadPod = `ct direction original ct status dnat ct original ${ip} daddr . ct reply ${ip} saddr @dead_pods`;
   return {
-    forward: {
-      hook: { type: "filter", name: "forward", priority: priorities.forward },
+    // For a packet that has come through a bridge, Linux sends the reset past NAT, with the packet's current destination as its
+    // source. The packet must therefore be refused before its translation, which old kernels cannot do.
+    early_reset: {
+      hook: { type: "filter", name: "prerouting", priority: priorities.earlyReset },
+      feature: "early-reset",
       rules: [
         inHealthyCluster,
-        toDeadPod,
-        `${isChosen} meta mark & ${masqueradeMark} != 0 meta mark set meta mark & 0 map @proxy_mark`,
+        `${isLeased} meta mark & 0 @resetting meta l4proto tcp ${isTranslatedToDeadPod} reject with tcp reset`,
       ],
     },
-    // IPVS sends its packets to the Pods through this hook.
+    forward: {
+      hook: { type: "filter", name: "forward", priority: priorities.forward },
+      rules: [inHealthyCluster, toDeadPod, `${isFirstPacket} ct status dnat goto adjust_mark`],
+    },
+    // The node's own packets pass through this hook, and so do those that IPVS sends to the Pods.
     output: {
       hook: { type: "filter", name: "output", priority: priorities.forward },
       rules: [inHealthyCluster, toDeadPod],
@@ -141,20 +172,38 @@ function laterChains(family: Family): Record<string, NftChain> {
     to_dead_pod: {
       rules: [
         `${isLeaseOver} accept`,
+        `ct original ${ip} daddr @backends ${ip} saddr != @ingresses accept`,
         // kube-proxy has chosen a dead Pod. Conntrack forgets a dropped first packet, so the retransmission gets a new
         // choice.
-        `ct status & confirmed == 0 ${hasPorts} update @stuck { ${original} . ${ip} saddr } drop`,
+        `${isFirstPacket} update @stuck { ${originalFrontOf(family)} . ${ip} saddr } drop`,
         ...acceptKnownConnections.map((rule) => `meta mark & 0 != @resetting ${rule}`),
         "goto refuse",
       ],
     },
     refuse: { feature: "reset", rules: ["meta l4proto tcp reject with tcp reset"] },
+  };
+}
+
+/** These chains have a translated connection masqueraded where kube-proxy would. */
+function sourceChains(family: Family): Record<string, NftChain> {
+  const { ip } = nftSyntax[family];
+  const original = originalFrontOf(family);
+  const connection = `${original} . ${ip} saddr . th sport`;
+  const isSteered = `ct status dnat ${hasPorts} meta priority set ${original} map @groups ${clearPriority}`;
+  return {
+    adjust_mark: {
+      rules: [
+        // A Pod that has reached itself must be masqueraded. nftables cannot compare two fields, but it can store one and look for the other.
+        `update @own_pairs { ${ip} saddr . ${ip} saddr } ${ip} saddr . ${ip} daddr @own_pairs ${requestMasquerading}`,
+        `${hasPorts} ${connection} @chosen meta mark & ${masqueradeMark} != 0 meta mark set meta mark & 0 map @proxy_mark`,
+      ],
+    },
     // This chain translates nothing. Its type makes it see only the first packet of a connection.
     first_packets: {
       hook: { type: "nat", name: "postrouting", priority: priorities.forwarded },
       rules: [
         inHealthyCluster,
-        `${isChosen} delete @chosen { ${connection} } ${clearPriority} meta mark & ${masqueradeMark} == 0 add @proxy_mark { meta mark & 0 : meta mark }`,
+        `${isSteered} ${connection} @chosen delete @chosen { ${connection} } meta mark & ${masqueradeMark} == 0 add @proxy_mark { meta mark & 0 : meta mark }`,
       ],
     },
     // This chain masquerades the connections if kube-proxy is configured with another packet mark.
@@ -163,10 +212,15 @@ function laterChains(family: Family): Record<string, NftChain> {
       rules: [
         inHealthyCluster,
         `${isLeaseOver} accept`,
-        `ct status dnat ${hasPorts} meta priority set ${original} map @groups ${clearPriority} masquerade`,
+        `meta mark & ${masqueradeMark} != 0 ${isSteered} masquerade`,
       ],
     },
   };
+}
+
+/** Like {@link frontOf}, for a packet whose destination has been translated. */
+function originalFrontOf(family: Family): string {
+  return `ct original ${nftSyntax[family].ip} daddr . meta l4proto . ct original proto-dst`;
 }
 
 /** The address, protocol and port to which the client has sent the packet. */

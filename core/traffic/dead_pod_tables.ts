@@ -1,10 +1,11 @@
 /*
- * Keeps the nftables tables `metallb_dead_pods` current. dead_pod_rules.ts has their chains, and explains how a packet passes
- * through the maps.
+ * Keeps the nftables tables `metallb_dead_pods` current. dead_pod_rules.ts has their chains, and rulesets/dead_pods.nft explains how
+ * a packet passes through the maps.
  *
- * Every key begins with a Service's address, so a change recomputes the elements of one address. A Pod keeps its slot while others
+ * Every key begins with the address that clients call, so a change recomputes the elements of one address. A Pod keeps its slot while others
  * come and go, so the kernel gets only the few elements that differ.
  */
+import { isEqual } from "#core/equal/mod.ts";
 import {
   type Elements,
   formatClassId,
@@ -24,11 +25,17 @@ import {
 import type { AddressRange, Family } from "#core/net/mod.ts";
 import { clientSets } from "./clients.ts";
 import { deadNodeSets, nodeNumber, nodeNumberCount } from "./dead_node_set.ts";
-import { choiceRule, commonChains } from "./dead_pod_rules.ts";
+import { affinityChain, commonChains, sourceRangesChain } from "./dead_pod_rules.ts";
 import { families, familyOf, familyTables, nftSyntax } from "./forwarding.ts";
 
 /** One Service on one of its addresses. Addresses are in their canonical form. */
 export interface SteeredService {
+  /**
+   * What the address is, unless the speakers announce it. A "backend" is a Pod that an ingress may call. Each of its groups begins
+   * with that Pod, and goes on with those that may replace it.
+   */
+  readonly inside?: "cluster-ip" | "backend";
+  readonly hasAffinity?: boolean;
   /** All of the Service's ports, also those without Pods. */
   readonly ports: readonly { readonly protocol: Protocol; readonly port: number }[];
   /** The Service's `loadBalancerSourceRanges` of the address's family, without overlaps. Undefined admits every client. */
@@ -66,6 +73,8 @@ const shardedNames = [
   "target_ports",
   "other_ports",
   "dead_pods",
+  "cluster_ips",
+  "backends",
 ] as const;
 type ShardedName = (typeof shardedNames)[number];
 type AddressElements = Record<ShardedName, Map<string, NftElement>>;
@@ -91,6 +100,12 @@ export class DeadPodTables {
       this.#families[family].update(changed);
   }
 
+  /** Replaces the addresses of the ingress Pods on this node. */
+  setIngresses(addresses: readonly string[]): void {
+    for (const family of families)
+      this.#families[family].setIngresses(addresses.filter((address) => familyOf(address) === family));
+  }
+
   /** Returns the same object while nothing has changed. Unless the rules `mayReset`, connections to dead Pods are kept. */
   state(mayReset: boolean): KernelState {
     const tables = new Map(families.map((family) => [family, this.#families[family].table(mayReset)]));
@@ -108,6 +123,7 @@ class FamilyTable {
   readonly #commonChains: Record<string, NftChain>;
   #table: NftTable | undefined;
   #isResetting = false;
+  #ingresses: readonly string[] = [];
 
   constructor(private readonly family: Family) {
     this.#sharded = shardedSets(family);
@@ -126,6 +142,11 @@ class FamilyTable {
     }
   }
 
+  setIngresses(addresses: readonly string[]): void {
+    if (!isEqual(addresses, this.#ingresses)) this.#table = undefined;
+    this.#ingresses = addresses;
+  }
+
   table(mayReset: boolean): NftTable {
     if (this.#addresses.size === 0) return noTable;
     const hasDeadPods = this.#sharded.dead_pods.shards?.some(({ size }) => size > 0) ?? false;
@@ -134,7 +155,11 @@ class FamilyTable {
     this.#isResetting = isResetting;
     const chains = { ...this.#commonChains };
     for (const known of this.#withChains) Object.assign(chains, known.chains);
-    this.#table = nftTable({ ...this.#sharded, ...smallSets(this.family, hasDeadPods, isResetting) }, chains);
+    const ingresses = nftSet(`type ${nftSyntax[this.family].type};`, this.#ingresses);
+    this.#table = nftTable(
+      { ...this.#sharded, ingresses, ...smallSets(this.family, hasDeadPods, isResetting) },
+      chains,
+    );
     return this.#table;
   }
 
@@ -163,17 +188,27 @@ class AddressBuilder {
     private readonly before: KnownAddress | undefined,
   ) {}
 
-  add({ ports, sources, groups }: SteeredService): void {
-    for (const group of groups) this.#addGroup(group);
-    if (!sources) return;
-    const rule = choiceRule(familyOf(this.address), sources);
-    const name = `choose_${ruleMark(rule)}`;
-    this.known.chains[name] = { rules: [rule] };
+  add({ inside, hasAffinity, ports, sources, groups }: SteeredService): void {
+    const family = familyOf(this.address);
+    if (inside) this.elements[inside === "backend" ? "backends" : "cluster_ips"].set(this.address, {});
+    if (sources) this.#chooseWith(sourceRangesChain(family, sources), ports);
+    for (const group of groups) {
+      const numbers = this.#addGroup(group);
+      if (!hasAffinity) continue;
+      const ownPorts = group.ports.map((port) => ({ protocol: group.protocol, port }));
+      this.#chooseWith(affinityChain(family, numbersOfLivingPods(group, numbers)), ownPorts);
+    }
+  }
+
+  #chooseWith(chain: NftChain, ports: SteeredService["ports"]): void {
+    const name = `choose_${ruleMark(chain.rules.join())}`;
+    this.known.chains[name] = chain;
     for (const { protocol, port } of ports)
       this.elements.choices.set(`${this.address} . ${protocol} . ${port}`, { value: `goto ${name}` });
   }
 
-  #addGroup({ protocol, ports, targetPorts, pods, dead }: SteeredPorts): void {
+  /** Returns the numbers of the Pods by their addresses. */
+  #addGroup({ protocol, ports, targetPorts, pods, dead }: SteeredPorts): Map<string, string> {
     const { address, elements } = this;
     const prefix = `${address} . ${protocol}`;
     const group = (ports[0] ?? 0) * 2 ** 16;
@@ -187,15 +222,18 @@ class AddressBuilder {
       elements.groups.set(`${prefix} . ${port}`, groupElement);
       elements.target_ports.set(`${prefix} . ${port}`, { value: `${targetPorts[at]}` });
     }
+    const numbers = new Map<string, string>();
     for (const [slot, podAddress] of slots.entries()) {
       const pod = byAddress.get(podAddress) as SteeredPod;
       const number = this.#addPod(pod);
+      numbers.set(podAddress, number);
       elements.slots.set(`${prefix} . ${formatClassId(group + slot)}`, { value: number });
       for (const [at, targetPort] of pod.targetPorts?.entries() ?? [])
         if (targetPort !== targetPorts[at])
           elements.other_ports.set(`${prefix} . ${ports[at]} . ${number}`, { value: `${targetPort}` });
     }
     for (const pod of dead) elements.dead_pods.set(`${address} . ${pod}`, {});
+    return numbers;
   }
 
   /** Returns the Pod's number, whose low bits are the number of its node. */
@@ -208,6 +246,15 @@ class AddressBuilder {
     this.elements.pods.set(`${this.address} . ${number}`, { value: address });
     return number;
   }
+}
+
+/** The order of the slots differs between nodes, so the Pods are sorted by their addresses. */
+function numbersOfLivingPods({ pods, dead }: SteeredPorts, numbers: ReadonlyMap<string, string>): string[] {
+  const living = pods.filter(({ address, isRemoved }) => !isRemoved && !dead.includes(address));
+  return living
+    .map(({ address }) => address)
+    .sort()
+    .flatMap((address) => numbers.get(address) ?? []);
 }
 
 /** Lists the items so that most keep the position that they had `before`. New items fill the gaps, and then the last ones do. */
@@ -228,6 +275,8 @@ function shardedSets(family: Family): Record<ShardedName, NftSet> {
     target_ports: shardedSet(`type ${front} : inet_service;`),
     other_ports: shardedSet(`type ${front} . classid : inet_service;`),
     dead_pods: shardedSet(`type ${type} . ${type};`),
+    cluster_ips: shardedSet(`type ${type};`),
+    backends: shardedSet(`type ${type};`),
   };
 }
 
@@ -246,7 +295,8 @@ function smallSets(family: Family, hasDeadPods: boolean, isResetting: boolean): 
     // The connections whose first packet these rules have sent to a Pod, until that packet has passed the firewall.
     chosen: nftSet(`type ${client} . inet_service; flags dynamic, timeout; timeout 10s; size 65535;`),
     proxy_mark: nftSet("type mark : mark; flags dynamic, timeout; timeout 1h; size 1;"),
-    ...clientSets,
+    own_pairs: nftSet(`type ${type} . ${type}; flags dynamic, timeout; timeout 1s; size 65535;`),
+    interfaces: clientSets.interfaces,
     lease: leaseSet,
   };
 }

@@ -1,6 +1,7 @@
 /** What `nft` is given, as files that can be read and reviewed. `UPDATE=1 bun test ./core/traffic` writes them. */
 
 import { expect, test } from "bun:test";
+import { existsSync } from "node:fs";
 import { difference, nftScript, noRouting, withLease, withoutFeatures } from "#core/kernel/mod.ts";
 import { numbers, path, rulesets } from "#tests/rulesets.ts";
 import { returnRules } from "./return_rules.ts";
@@ -10,11 +11,14 @@ test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (n
   const [{ table }] = steps;
   const changes = steps.flatMap((step) => (step.table === table ? step.changes : []));
   const text = nftScript(table, changes, 0).replace(/ comment ".*"/g, "");
-  const file = Bun.file(`${import.meta.dir}/rulesets/${name}.nft`);
+  const file = `${import.meta.dir}/rulesets/${name}.nft`;
   // Four buckets of each map are enough to read.
-  const shown = text.replace(/((?:\d+ : [\w.:]+, ){4}).* }/g, "$1… }");
-  if (process.env.UPDATE) await file.write(shown);
-  expect(shown).toBe(await file.text());
+  const rules = text.replace(/((?:\d+ : [\w.:]+, ){4}).* }/g, "$1… }");
+  // A file may begin with an explanation, which is written by hand.
+  const explanation = existsSync(file) ? /^(#.*\n)*/.exec(await Bun.file(file).text())[0] : "";
+  const shown = explanation + rules;
+  if (process.env.UPDATE) await Bun.write(file, shown);
+  expect(shown).toBe(await Bun.file(file).text());
 });
 
 test("our routing rules match no mark of Cilium, which has its cluster's number in the same bits", () => {

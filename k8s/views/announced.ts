@@ -36,6 +36,7 @@ const announcedSchema = v.object({
     externalIPs: v.nullish(v.array(v.string())),
     clusterIPs: v.nullish(v.array(v.string())),
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
+    internalTrafficPolicy: text,
     healthCheckNodePort: v.nullish(v.number()),
     ports: listOf({ name: text, protocol: text, port: v.number(), nodePort: v.nullish(v.number()) }),
     loadBalancerSourceRanges: v.nullish(v.array(v.string())),
@@ -54,9 +55,14 @@ const topologyAnnotations = [
 
 /**
  * Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity,
- * unless it is among the `checked`: the delivery check uses their cluster IPs.
+ * unless it is among the `checked`: the delivery check uses their cluster IPs. If the Service `mayBeSteered` inside the cluster,
+ * the view also has what the rules for its cluster IPs need.
  */
-export function announcedServiceView(object: KubeObject, checked: readonly string[] = none): ServiceView {
+export function announcedServiceView(
+  object: KubeObject,
+  checked: readonly string[] = none,
+  mayBeSteered = false,
+): ServiceView {
   const { metadata, spec, status } = readShape(announcedSchema, object);
   const isLoadBalancer = spec.type === "LoadBalancer";
   const externalIPs = kubernetesAddresses(spec.externalIPs ?? none);
@@ -66,7 +72,7 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
   const clusterIPs = kubernetesAddresses(spec.clusterIPs ?? none);
   const isChecked = checked.includes(`${metadata.namespace}/${metadata.name}`);
   const isUsed = isAnnounced || isChecked;
-  const ports = (isUsed ? spec.ports : none).map(({ name, protocol, port, nodePort }) => ({
+  const ports = (isUsed || mayBeSteered ? spec.ports : none).map(({ name, protocol, port, nodePort }) => ({
     name: sharedText(name ?? ""),
     protocol: sharedText(protocol ?? "TCP"),
     port,
@@ -82,10 +88,10 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
     name: metadata.name,
     uid: isUsed ? metadata.uid : "",
     creationTimestampMs: 0,
-    labels: isAnnounced ? sharedValue(metadata.labels) : nothing,
+    labels: isAnnounced || mayBeSteered ? sharedValue(metadata.labels) : nothing,
     annotations: isUsed ? ownAnnotations(metadata.annotations) : nothing,
     type: isLoadBalancer ? "LoadBalancer" : sharedText(spec.type ?? "ClusterIP"),
-    clusterIPs: isChecked ? clusterIPs : none,
+    clusterIPs: isChecked || mayBeSteered ? clusterIPs : none,
     clusterIpBlocks: clusterIPs.length > 0 ? sharedValue(clusterIPs.map(blockOf)) : undefined,
     ipFamilies: none,
     ipFamilyPolicy: "SingleStack",
@@ -100,6 +106,7 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
     ...(sourceRanges && { sourceRanges: sharedValue(kubernetesPrefixes(sourceRanges)) }),
     ...(unreadableIngress && { unreadableIngress }),
     ...(spec.sessionAffinity === "ClientIP" && { hasSessionAffinity: true }),
+    ...(spec.internalTrafficPolicy === "Local" && { isInternalLocal: true }),
     ...(prefersEndpoints && { prefersEndpoints }),
   };
 }

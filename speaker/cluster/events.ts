@@ -32,6 +32,10 @@ export async function sendClusterEvents(
     removed: (view) => send({ type: "service", service: serviceKey(view) }),
   });
   cluster.services.onBlock((block) => send({ type: "cluster-ip-block", block }));
+  const { watched } = cluster.services;
+  const sendScope = () => send({ type: "service-scope", hasAllServices: watched.keepsAllSlices });
+  watched.onChange(sendScope);
+  sendScope();
   new EndpointIndex(cluster.slices, (service, endpoints, index) =>
     send({
       type: "endpoints",

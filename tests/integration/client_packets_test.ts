@@ -168,7 +168,7 @@ describe.skipIf(lacking !== undefined)(
         for (const pod of pods) expect(await servers(pod, "udp"), pod).toBe("A");
       }, 30_000);
 
-      test("a living Pod is chosen for clients, and the proxy chooses for Pods", async () => {
+      test("a living Pod is chosen for clients and for Pods", async () => {
         const listed = [
           { address: routedPod, node: "A" },
           { address: addressOf("host"), node: "dead" },
@@ -176,8 +176,7 @@ describe.skipIf(lacking !== undefined)(
         const group = { protocol: "tcp", ports: [7], targetPorts: [7], pods: listed, dead: [] };
         await want({ pods: deadPodTables(address, [group]) });
         await drivers.get("A").avoid("dead");
-        expect(await servers("client")).toBe("routed");
-        for (const pod of pods) expect(await servers(pod), pod).toBe("A");
+        for (const caller of ["client", ...pods]) expect(await servers(caller), caller).toBe("routed");
       }, 30_000);
 
       test("a client's ping is answered, also on an interface without an address", async () => {

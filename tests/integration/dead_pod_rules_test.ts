@@ -139,7 +139,7 @@ describe.skipIf(lacking !== undefined)(
         expect(await servers("tcp")).toBe("AB");
       }, 30_000);
 
-      test("new connections and flows go to the other Pods, and those to a cluster IP do not", async () => {
+      test("new connections and flows go to the other Pods, and those to another address do not", async () => {
         await avoid();
         expect([await servers("tcp"), await servers("udp"), await servers("tcp", clusterIp)]).toEqual([
           "AB",
@@ -210,18 +210,39 @@ describe.skipIf(lacking !== undefined)(
         expect([await servers("tcp"), await servers("udp")]).toEqual(["AB", "AB"]);
       }, 30_000);
 
-      test("the proxy chooses for a Pod, until it has chosen a dead one", async () => {
-        const { facts } = driver;
-        // Nothing shows that clients come in by this interface.
-        driver.facts = { ...facts, internalIPs: [] };
-        await avoid().finally(() => (driver.facts = facts));
+      test("with session affinity, a client keeps the proxy's Pod, or else gets one other Pod", async () => {
+        await avoid({ hasAffinity: true });
         await proxyChooses("A");
         expect(await servers("tcp")).toBe("A");
+        await proxyChooses("B");
         round++;
+        expect(await servers("tcp")).toBe("B");
         await proxyChooses("C");
-        expect(await send("tcp", "first")).toMatch(/^[AB]$/);
-        expect(await servers("tcp")).toBe("AB");
+        round++;
+        const pod = await servers("tcp");
+        expect(pod).toMatch(/^[AB]$/);
+        // Another node has the Pods in another order, and must choose the same one.
+        await driver.want({ pods: deadPodTables(address, []) });
+        await avoid({ hasAffinity: true, pods: podsOn("C", "B", "A") });
+        round++;
+        expect(await servers("tcp")).toBe(pod);
       }, 30_000);
+
+      test("each Pod of a large Service gets its share", async () => {
+        const many = Array.from({ length: 100 }, (_, at) => ({
+          address: ip === "ip" ? `10.78.0.${at + 1}` : `fd78::${at + 1}`,
+          node: "A",
+        }));
+        const network = ip === "ip" ? "10.78.0.0/24" : "fd78::/64";
+        lan.ip("A", "route", "replace", "local", network, "dev", "lo");
+        lan.ip("node", "route", "replace", network, "via", addressOf("A"));
+        await avoid({ pods: [...many, ...podsOn("C")] });
+        for (let flow = 0; flow < 300; flow++) await send("tcp", flow);
+        const family = ip === "ip" ? "ipv4" : "ipv6";
+        const flows = await must(lan.command("node", "conntrack", "--dump", "--family", family));
+        // 300 random draws leave out about 5 of the 100 Pods.
+        expect(new Set(flows.match(/src=(10\.78\.|fd78:)\S+/g)).size).toBeGreaterThan(80);
+      }, 60_000);
 
       test("after the lease the proxy decides alone", async () => {
         await send("tcp", "old");

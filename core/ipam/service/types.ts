@@ -31,9 +31,9 @@ export interface ServiceView {
   readonly ipFamilies: readonly string[];
   readonly ipFamilyPolicy: "SingleStack" | "PreferDualStack" | "RequireDualStack";
   readonly externalTrafficPolicy: "Cluster" | "Local";
-  /** `internalTrafficPolicy: Local`. Only the controller reads this field and the next. */
+  /** `internalTrafficPolicy: Local`. */
   readonly isInternalLocal?: true;
-  /** `publishNotReadyAddresses`. */
+  /** `publishNotReadyAddresses`. Only the controller reads this field. */
   readonly publishesNotReady?: true;
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;

@@ -46,7 +46,7 @@ interface ProbedNode {
 
 const inputs = {
   needs: ["members", "suspects", "isRingReady"],
-  consults: ["readyPods", "removedPods", "announcements"],
+  consults: ["readyPods", "removedPods", "announcements", "hasAllServices", "nodes"],
 } as const satisfies Inputs;
 type DeadNodesView = ViewOf<typeof inputs>;
 
@@ -165,18 +165,32 @@ class DeadNodes {
   }
 }
 
-/** Returns a port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by refusing the connection. */
-function podOn(
+/** Returns a port of a Pod on that node. A Pod behind one of our addresses comes first, because it admits clients from elsewhere. */
+function podOn(node: string, view: DeadNodesView): TcpTarget | undefined {
+  const [announced] = podsOf(node, view, (service) => view.announcements.addressesOf(service).length > 0);
+  if (announced || !view.hasAllServices) return announced;
+  const all = [...podsOf(node, view, () => true)];
+  // A Pod on the host network answers as soon as its node boots.
+  const own = all.filter(
+    ({ address }) => !view.nodes.get(node)?.internalIPs.some((each) => each === address),
+  );
+  const pods = own.length > 0 ? own : all;
+  // A network policy may drop the probes for some of them, so they take turns.
+  return pods[Math.floor(view.now.steadyMs / probeEveryMs.staysSilent) % pods.length];
+}
+
+/** Yields one Pod on that node for each EndpointSlice of the Services. A Pod without TCP answers by refusing the connection. */
+function* podsOf(
   node: string,
-  { readyPods, removedPods, announcements }: DeadNodesView,
-): TcpTarget | undefined {
+  { readyPods, removedPods }: DeadNodesView,
+  isWanted: (service: string) => boolean,
+): Generator<TcpTarget> {
   const removed = removedPods.map(({ service, slice }) => [service, [slice]] as const);
   for (const [service, slices] of [...removed, ...readyPods])
-    for (const slice of announcements.addressesOf(service).length > 0 ? slices : []) {
+    for (const slice of isWanted(service) ? slices : []) {
       const address = firstPodOn(node, slice);
       if (!address) continue;
       const port = (slice.ports.find(({ protocol }) => protocol === "TCP") ?? slice.ports[0])?.port;
-      if (port) return { address, port, isPod: true };
+      if (port) yield { address, port, isPod: true };
     }
-  return undefined;
 }

@@ -2,16 +2,16 @@
  * The part "dead-pods" of the speaker. It keeps each Service's Pods and their nodes in nftables, so that new connections avoid a
  * node's Pods as soon as the node is in the set of dead nodes (core/traffic/dead_node_set.ts). That takes no work of this part.
  *
+ * The rules cover the addresses that the speakers announce. Where an API server can die with a node, nobody may be left to set that
+ * node's Pods NotReady. There the rules also cover cluster IPs, and the Pods to which an ingress connects (k8s/service_scope.ts).
+ *
  * What cannot be undone waits for this part, and so for the TCP probes of the part "dead-nodes": resetting connections, and
  * ending UDP flows.
  */
-import { canBeSteered } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { ReadyPods } from "#core/ipam/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { DeadPodTables, familyOf, type SteeredService } from "#core/traffic/mod.ts";
-import { podsOn } from "../members/pods.ts";
+import { DeadPodTables, type SteeredService } from "#core/traffic/mod.ts";
 import {
   changedServices,
   type Handlers,
@@ -23,8 +23,10 @@ import {
   type Yields,
 } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
-import { RemovedPods } from "./removed_pods.ts";
-import { type ServiceWithPods, steeredService } from "./steered_ports.ts";
+import { DeadUdpFlows } from "./dead_udp_flows.ts";
+import { backendsOf, steeredBackend } from "./ingress_backends.ts";
+import { type Coverage, ListedServices } from "./listed_services.ts";
+import { RedirectedConnections } from "./redirected_connections.ts";
 
 /**
  * The pause between two updates of the tables. Each transaction makes another program's `nft` read the ruleset again if it is just
@@ -44,22 +46,16 @@ const inputs = {
     "config",
     "beyondEndpointLimit",
     "decision",
+    "hasAllServices",
   ],
-  consults: ["announcements", "services", "readyPods", "holdDownUntilMs"],
+  consults: ["announcements", "services", "readyPods", "localPods", "nodes", "holdDownUntilMs"],
 } as const satisfies Inputs;
 type DeadPodsView = ViewOf<typeof inputs>;
-
-/** A Service as the tables have it. */
-interface Listed extends ServiceWithPods {
-  readonly isSteered: boolean;
-  /** The dead nodes on which it has Pods. */
-  readonly deadNodes: ReadonlySet<string>;
-}
 
 /** Declares the speaker's feature "dead-pods". core/speaker/part.ts explains parts and their inputs. */
 export const deadPodsPart = optionalPart({
   inputs,
-  provides: { removedPods: [], deadPodsError: undefined },
+  provides: { removedPods: [], deadPodsError: undefined, avoidsInsideCluster: false },
   requests: ["kernel"],
   from: "joining",
   isEnabled: hasNetAdmin,
@@ -71,146 +67,138 @@ export const deadPodsPart = optionalPart({
 class DeadPods {
   kernel: KernelState | undefined;
   readonly #tables = new DeadPodTables();
-  readonly #listed = new Map<string, Listed>();
-  readonly #removed = new RemovedPods();
+  readonly #listed = new ListedServices();
+  /** What the tables have for the Pods that an ingress on this node may call, by their addresses. */
+  #backends: ReadonlyMap<string, SteeredService> = new Map();
   /** The Services that may have changed since the last update. */
   readonly #changed = new Set<string>();
   #updatedAt: SteadyMs = -Infinity;
   #updateAt: SteadyMs = Infinity;
-  #isOn = false;
+  #coverage: Coverage = "nothing";
   #beyondLimit: ReadonlySet<string> = new Set();
   #error: string | undefined;
-  /** The UDP flows to dead Pods by the Service's address, and those among them whose conntrack entries are yet to be deleted. */
-  readonly #udpFlows = new Map<string, readonly FlowSelection[]>();
-  readonly #undeleted = new Set<FlowSelection>();
+  readonly #udpFlows = new DeadUdpFlows();
+  readonly #redirected = new RedirectedConnections();
+  /** The redirected connections that must end as soon as the rules no longer create such ones. */
+  readonly #misleading: FlowSelection[] = [];
 
+  // The elections notice neither a Pod's new address or port, nor a Service that is not announced.
   readonly handles: Handlers<DeadPodsView> = {
-    // The elections do not notice a Pod's new address or port.
-    endpoints: ({ service }, view) => {
-      this.#changed.add(service);
-      if (this.kernel) this.#updateAt = this.#updatedAt + pauseAfterUpdate(view);
+    endpoints: ({ service, pods = [] }, view) => {
+      this.#misleading.push(...this.#redirected.takeMisleading(service, pods));
+      this.#serviceChanged(service, view);
+    },
+    service: ({ service }, view) => {
+      if (this.#coverage === "inside") this.#serviceChanged(service, view);
     },
   };
 
-  results(): Pick<ProvidedValues, "removedPods" | "deadPodsError"> {
-    return { removedPods: this.#removed.all, deadPodsError: this.#error };
+  results(): Pick<ProvidedValues, "removedPods" | "deadPodsError" | "avoidsInsideCluster"> {
+    return {
+      removedPods: this.#listed.removed.all,
+      deadPodsError: this.#error,
+      avoidsInsideCluster: this.#coverage === "inside",
+    };
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(this.#updateAt, this.#removed.nextDeadline());
+    return Math.min(this.#updateAt, this.#listed.removed.nextDeadline());
   }
 
   *decide(view: DeadPodsView): Yields {
-    const now = view.now.steadyMs;
     const hasVerdict = view.takeChanged("deadNodes", "avoidedNodes");
-    this.#collectChanges(view, hasVerdict);
+    const waiting = view.takeChanged("isHoldDownOver") ? this.#listed.waiting() : [];
+    this.#collectChanges(view, hasVerdict ? this.#listed.all.keys() : waiting);
     // The previous speaker's rules stay until this one knows which nodes are dead.
     if (!this.kernel && !view.areDeadNodesKnown) return;
-    const dueAt = hasVerdict ? now : this.#updatedAt + pauseAfterUpdate(view);
-    if (this.#changed.size > 0 && now >= dueAt) this.#update(view);
+    const dueAt = hasVerdict || waiting.length > 0 ? view.now.steadyMs : this.#dueAt(view);
+    if (this.#changed.size > 0 && view.now.steadyMs >= dueAt) this.#update(view);
     this.#updateAt = this.#changed.size > 0 ? dueAt : Infinity;
     this.kernel = this.#tables.state(view.isHoldDownOver);
     const { isPending, error } = kernelStatus(view, this.kernel);
     this.#error = error;
-    if (this.#undeleted.size === 0 || !view.isHoldDownOver || isPending || error !== undefined) return;
-    // UDP has no reset, so a flow would stay with its dead Pod for as long as it sends.
-    yield { do: "delete-flows", flows: [...this.#undeleted] };
-    this.#undeleted.clear();
+    if (isPending) return;
+    const mayEndUdpFlows = view.isHoldDownOver && error === undefined;
+    const flows = [...this.#misleading.splice(0), ...(mayEndUdpFlows ? this.#udpFlows.takeUndeleted() : [])];
+    if (flows.length > 0) yield { do: "delete-flows", flows };
   }
 
-  #collectChanges(view: DeadPodsView, hasVerdict: boolean): void {
-    const { settings, netAdmin, beyondEndpointLimit, now } = view;
-    const isOn = settings.netAdmin?.avoidsDeadNodes === true && !netAdmin?.ebpfProxy;
+  #serviceChanged(service: string, view: DeadPodsView): void {
+    this.#changed.add(service);
+    if (this.kernel) this.#updateAt = this.#dueAt(view);
+  }
+
+  #dueAt(view: DeadPodsView): SteadyMs {
+    return this.#misleading.length > 0 ? view.now.steadyMs : this.#updatedAt + pauseAfterUpdate(view);
+  }
+
+  #collectChanges(view: DeadPodsView, affected: Iterable<string>): void {
+    const { beyondEndpointLimit, now } = view;
+    const coverage = coverageOf(view);
     const changes = [
-      changedServices(view, this.#listed.keys()),
-      hasVerdict || isOn !== this.#isOn ? this.#listed.keys() : [],
+      affected,
+      changedServices(view, this.#listed.all.keys()),
+      coverage === this.#coverage ? [] : [...this.#listed.all.keys(), ...view.services.keys()],
       beyondEndpointLimit === this.#beyondLimit
         ? []
         : beyondEndpointLimit.symmetricDifference(this.#beyondLimit),
-      this.#removed.expire(now.steadyMs),
+      this.#listed.removed.expire(now.steadyMs),
     ];
     for (const services of changes) for (const service of services) this.#changed.add(service);
-    this.#isOn = isOn;
+    this.#coverage = coverage;
     this.#beyondLimit = beyondEndpointLimit;
   }
 
   #update(view: DeadPodsView): void {
-    const addresses = new Set<string>();
-    for (const key of this.#changed) {
-      const before = this.#listed.get(key);
-      const after = view.skipped.attempt([key], () => this.#list(key, before, view));
-      if (isSameService(before, after)) continue;
-      if (after) this.#listed.set(key, after);
-      else this.#listed.delete(key);
-      for (const each of [before, after]) for (const address of each?.addresses ?? []) addresses.add(address);
-    }
+    const addresses = new Set([
+      ...this.#changed.values().flatMap((key) => this.#listed.update(key, this.#coverage, view)),
+      ...this.#updateBackends(view),
+    ]);
     this.#changed.clear();
-    if (addresses.size === 0) return;
+    if (addresses.size === 0 && this.#backends.size === 0) return;
     const byAddress = new Map(
       addresses.values().map((address) => [address, this.#servicesOn(address, view)]),
     );
     this.#tables.update(byAddress);
-    for (const [address, services] of byAddress) this.#noteUdpFlows(address, services);
+    for (const [address, services] of byAddress) this.#udpFlows.update(address, services);
     this.#updatedAt = view.now.steadyMs;
   }
 
-  #list(key: string, before: Listed | undefined, view: DeadPodsView): Listed | undefined {
-    const service = view.services.get(key)?.view;
-    const addresses = view.announcements.addressesOf(key);
-    if (!service || addresses.length === 0) return undefined;
-    const isListed = this.#isOn && !view.beyondEndpointLimit.has(key);
-    const slices = (isListed && view.readyPods.get(key)) || noSlices;
-    const removed = this.#removed.update(key, before?.slices ?? noSlices, slices, view);
-    const hasPodOn = (node: string): boolean =>
-      [...slices, ...removed].some((slice) => podsOn(new Set([node]), slice).length > 0);
-    const deadNodes = new Set(view.deadNodes.values().filter(hasPodOn));
-    return {
-      view: service,
-      addresses,
-      slices,
-      removed,
-      deadNodes,
-      isSteered: isListed && canBeSteered(service),
-    };
+  /** A Pod's substitutes depend on all Services, which are few wherever the rules cover them. Returns the addresses that have changed. */
+  #updateBackends(view: DeadPodsView): string[] {
+    const isInside = this.#coverage === "inside";
+    const nodeAddresses = new Set<string>(
+      isInside ? view.nodes.values().flatMap(({ internalIPs }) => internalIPs) : [],
+    );
+    const ingresses = isInside
+      ? this.#listed.localIngresses(view).filter((each) => !nodeAddresses.has(each))
+      : [];
+    this.#tables.setIngresses(ingresses);
+    const backends = ingresses.length > 0 ? backendsOf(this.#listed.all, nodeAddresses) : [];
+    for (const backend of backends)
+      if (view.avoidedNodes.has(backend.pod.node)) this.#redirected.note(backend);
+    const before = this.#backends;
+    const after = new Map(backends.map((each) => [each.pod.address, steeredBackend(each, view.deadNodes)]));
+    this.#backends = after;
+    return [...before.keys(), ...after.keys()].filter(
+      (address) => !isEqual(before.get(address), after.get(address)),
+    );
   }
 
-  /** If two Services claim the same port, nothing shows which of them kube-proxy serves. The address is then left to it. */
-  #servicesOn(address: string, { announcements, skipped }: DeadPodsView): SteeredService[] {
-    const services = [...announcements.holdersOf(address)].sort().flatMap((key) => {
-      const listed = this.#listed.get(key);
-      if (!listed?.isSteered) return [];
-      return skipped.attempt([key], () => steeredService(listed, familyOf(address), listed.deadNodes)) ?? [];
-    });
-    const ports = services.flatMap(({ ports }) => ports.map(({ protocol, port }) => `${protocol} ${port}`));
-    return new Set(ports).size === ports.length ? services : [];
-  }
-
-  #noteUdpFlows(destination: string, services: readonly SteeredService[]): void {
-    const before = this.#udpFlows.get(destination) ?? [];
-    const groups = services.flatMap(({ groups }) => groups).filter(({ protocol }) => protocol === "udp");
-    const deadPods = new Set(groups.flatMap(({ dead }) => dead));
-    const flows = before.filter(({ replySource = "" }) => deadPods.delete(replySource));
-    for (const flow of before) if (!flows.includes(flow)) this.#undeleted.delete(flow);
-    for (const replySource of deadPods) {
-      const flow: FlowSelection = { protocol: "udp", destination, replySource };
-      flows.push(flow);
-      this.#undeleted.add(flow);
-    }
-    if (flows.length > 0) this.#udpFlows.set(destination, flows);
-    else this.#udpFlows.delete(destination);
+  /** An EndpointSlice can list a Service's address as a Pod's. The Service then keeps it. */
+  #servicesOn(address: string, view: DeadPodsView): SteeredService[] {
+    const services = this.#listed.servicesOn(address, view);
+    const backend = this.#backends.get(address);
+    return services.length === 0 && backend ? [backend] : services;
   }
 }
 
-const noSlices: readonly ReadyPods[] = [];
+function coverageOf({ settings, netAdmin, hasAllServices }: DeadPodsView): Coverage {
+  if (!settings.netAdmin?.avoidsDeadNodes || netAdmin?.ebpfProxy) return "nothing";
+  return hasAllServices ? "inside" : "announced";
+}
 
 function pauseAfterUpdate({ avoidedNodes, announcements }: DeadPodsView): number {
   if (avoidedNodes.size > 0) return pauseMs.atLeast;
   return Math.max(pauseMs.atLeast, pauseMs.perService * announcements.serviceCount);
-}
-
-/** The view and the slices are compared by identity, because they can be large. */
-function isSameService(a: Listed | undefined, b: Listed | undefined): boolean {
-  const smallFields = (listed: Listed | undefined): unknown =>
-    listed && [listed.addresses, listed.removed, listed.deadNodes, listed.isSteered];
-  return a?.view === b?.view && a?.slices === b?.slices && isEqual(smallFields(a), smallFields(b));
 }

@@ -13,7 +13,7 @@ const receivingParts = ["forwarding", "path-probes", "delayed-resets"];
 
 const inputs = {
   needs: ["kernelResults", "stoppedFeatures"],
-  consults: ["answeredChecks", "removedTrafficTables", "deadPodsError"],
+  consults: ["answeredChecks", "removedTrafficTables", "deadPodsError", "avoidsInsideCluster"],
 } as const satisfies Inputs;
 type NetAdminView = ViewOf<typeof inputs>;
 
@@ -63,8 +63,10 @@ class NetAdmin {
     return { netAdmin: this.#state };
   }
 
-  report({ deadPodsError }: NetAdminView): Partial<SpeakerState> {
-    return { netAdmin: { ...this.#state, deadPodsError } };
+  report({ deadPodsError, avoidsInsideCluster }: NetAdminView): Partial<SpeakerState> {
+    return {
+      netAdmin: { ...this.#state, deadPodsError, avoidsInsideCluster: avoidsInsideCluster || undefined },
+    };
   }
 
   *#change(change: Partial<NetAdminState>, { kernelResults, stoppedFeatures }: NetAdminView): Yields {

@@ -5,7 +5,12 @@
  * The result depends only on the cluster's objects. All speakers therefore skip the same Services, and users learn of it
  * before a node fails. docs/limits.md states the sizes.
  */
-import { canBeSteered, compareNames, type OversizedService, type SpeakerState } from "#core/cluster/mod.ts";
+import {
+  compareNames,
+  type OversizedService,
+  type SpeakerState,
+  steeringOutside,
+} from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -140,6 +145,6 @@ function sizesOf(service: ServiceWithPods): Record<Measure, number> {
   const { view, addresses } = service;
   const destinations = asksForEgress(view) ? (egressDestinations(view)?.length ?? 0) : 0;
   const ports = addresses.length * (view.ports.length + destinations);
-  const isSteered = ports <= limits.ports.serviceMax && canBeSteered(view);
+  const isSteered = ports <= limits.ports.serviceMax && steeringOutside(view) !== "never";
   return { ports, endpoints: isSteered ? steeredSize(service) : 0 };
 }

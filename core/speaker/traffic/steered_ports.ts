@@ -7,7 +7,7 @@ import { type Family, mergeRanges, parsePrefix, prefixToRange } from "#core/net/
 import { familyOf, type SteeredPod, type SteeredPorts, type SteeredService } from "#core/traffic/mod.ts";
 import { podCount, podsIn } from "../members/pods.ts";
 
-const protocols: Readonly<Record<string, SteeredPorts["protocol"]>> = {
+export const nftProtocols: Readonly<Record<string, SteeredPorts["protocol"]>> = {
   TCP: "tcp",
   UDP: "udp",
   SCTP: "sctp",
@@ -38,8 +38,9 @@ export function steeredService(
 ): SteeredService {
   const ranges = view.sourceRanges?.flatMap((text) => parsePrefix(text.trim()) ?? []).map(prefixToRange);
   return {
+    hasAffinity: view.hasSessionAffinity,
     ports: view.ports.flatMap(({ protocol: written, port }) => {
-      const protocol = protocols[written];
+      const protocol = nftProtocols[written];
       return protocol ? { protocol, port } : [];
     }),
     sources: ranges && mergeRanges(ranges.filter(({ first }) => first.family === family)),
@@ -47,13 +48,16 @@ export function steeredService(
       const pods = podsOf(backends, family, new Set(removed));
       // With all Pods on one node, there is never another one to choose.
       if (pods.every(({ node }) => node === pods[0]?.node)) return [];
-      const hasLivingPod = pods.some(({ node, isRemoved }) => !isRemoved && !deadNodes.has(node));
-      const dead = pods
-        .filter(({ node }) => hasLivingPod && deadNodes.has(node))
-        .map(({ address }) => address);
+      const dead = deadAmong(pods, deadNodes);
       return { protocol, ports, targetPorts: backends[0]?.targetPorts ?? [], pods, dead };
     }),
   };
+}
+
+/** Returns the addresses of the Pods on dead nodes. If no other Pod is left, their connections are kept, and the list is empty. */
+export function deadAmong(pods: readonly SteeredPod[], deadNodes: ReadonlySet<string>): string[] {
+  const hasLivingPod = pods.some(({ node, isRemoved }) => !isRemoved && !deadNodes.has(node));
+  return pods.filter(({ node }) => hasLivingPod && deadNodes.has(node)).map(({ address }) => address);
 }
 
 /** Counts the ports, Pods and source ranges that the Service's rules list. */
@@ -85,7 +89,7 @@ function portGroups(view: ServiceView, slices: readonly ReadyPods[], family: Fam
 
   const groups = new Map<string, PortGroup>();
   for (const { name, protocol: written, port } of view.ports) {
-    const protocol = protocols[written];
+    const protocol = nftProtocols[written];
     const targets = targetsByPort.get(`${written} ${name}`);
     if (!protocol || !targets) continue;
     const group = groups.getOrInsertComputed(`${protocol} ${targets.map(({ index }) => index)}`, () => ({

@@ -83,3 +83,18 @@ export function livingPods<Pod>(
   if (working.length === slots.length || pods.length === 0) return undefined;
   return pods.map((pod) => listed[Number(/\d+$/.exec(pod)[0]) - 1]);
 }
+
+/** The listed Pods that an ingress Pod on this node reaches when it calls `pod`. The result is undefined if it reaches that Pod itself. */
+export function redirectedPods<Pod>(
+  host: Host,
+  ingress: string,
+  pod: string,
+  port: number,
+  listed: readonly Pod[],
+): Pod[] | undefined {
+  const lookUp = (set: string, key: string) => host.tables.lookUp(`ip ${table}`, set, key, host.tableTime);
+  if (!lookUp("ingresses", ingress) || !lookUp("backends", pod)) return undefined;
+  const group = parseClassId(lookUp("groups", `${pod} . tcp . ${port}`)?.value ?? "0:0");
+  const firstSlot = lookUp("slots", `${pod} . tcp . ${formatClassId(group - (group & 0xffff))}`)?.value;
+  return isAvoided(host, pod, table, firstSlot) ? livingPods(host, pod, port, listed) : undefined;
+}
