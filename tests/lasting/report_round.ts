@@ -7,7 +7,7 @@ import { type MistakeName, mistakes } from "./mistakes.ts";
 import { ordinaryStreams } from "./ordinary_traffic.ts";
 import { outagesAgree, type Reading, statesAgree } from "./report_rules.ts";
 import { lossesSince, type Result, untilHealthy } from "./round.ts";
-import { type Network, warningsOf } from "./rules.ts";
+import { leavesApi, type Network, warningsOf } from "./rules.ts";
 import type { Settings, Site } from "./site.ts";
 import { directServicesOf, servicesOf, type WatchedService } from "./workload.ts";
 
@@ -39,7 +39,9 @@ export function drawReportRound(
   const { faults = [], errors = [] } = Object.groupBy(names, (name) =>
     name in mistakes ? "errors" : "faults",
   );
-  const fault = drawRound(shape, dice.between(1, 1e9), number, faults);
+  const drawn = drawRound(shape, dice.between(1, 1e9), number, faults);
+  // Without an API server, no command reports anything.
+  const fault = drawn && leavesApi(shape, drawn) ? drawn : undefined;
   const mistake = errors.length > 0 && {
     name: dice.pick(errors),
     service: dice.pick(directServicesOf(shape)),
@@ -72,7 +74,9 @@ export async function playReportRound(site: Site, network: Network, round: Repor
   // The controller stores an outage up to ten seconds after its end.
   await Bun.sleep(phaseMs.calm);
   const lost = await client.lost();
-  for (const service of servicesOf(shape)) {
+  // An ingress without any backend still accepts connections, and the product does not read its answers.
+  const hasNoBackend = ["scaled-to-zero", "workload-deleted"].includes(round.mistake?.name);
+  for (const service of hasNoBackend ? directServicesOf(shape) : servicesOf(shape)) {
     const deadPaths = client.deadPaths?.()[service.name];
     const subject = { round, network, service, startedAt, lost: lost[service.name], deadPaths };
     violations.push(

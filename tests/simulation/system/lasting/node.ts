@@ -5,6 +5,7 @@ import { Process } from "../os/process.ts";
 import { listen } from "../os/tcp.ts";
 import type { Api } from "../world/api.ts";
 import { Pod } from "../world/pod.ts";
+import type { ControlPlane } from "./control_plane.ts";
 
 /** Kubernetes sets a node and its Pods NotReady after this time without its kubelet. */
 const nodeGraceMs = 50_000;
@@ -13,11 +14,13 @@ const terminationMs = 5_000;
 /** A new speaker passes its readiness probe after about this time. */
 const speakerReadyMs = 15_000;
 
-/** A node, with what its kubelet and the node controller do. It has one Pod of the workload. */
+export type PodState = "ready" | "terminating" | "gone";
+
+/** A node, with what its kubelet and the node controller do. It has one Pod each of the workload, the ingress and the cluster's DNS. */
 export class Node {
   readonly pods: Pod[];
-  workload: "ready" | "terminating" | "gone" = "ready";
   isReady = true;
+  #podState: PodState = "ready";
   #isRegistered = false;
   #isCordoned = false;
   #hasWorkload = true;
@@ -26,6 +29,7 @@ export class Node {
   constructor(
     readonly host: Host,
     private readonly api: Api,
+    private readonly controlPlane: ControlPlane,
     private readonly options: {
       readonly settings: Settings;
       readonly labels: Record<string, string>;
@@ -41,6 +45,11 @@ export class Node {
 
   get speaker(): Pod | undefined {
     return this.pods.find(({ component }) => component === "speaker");
+  }
+
+  /** The state of its Pod with this label `app`. */
+  stateOf(app: string): PodState {
+    return app === "web" && !this.#hasWorkload ? "gone" : this.#podState;
   }
 
   async register(): Promise<void> {
@@ -59,7 +68,7 @@ export class Node {
       for (const port of ports)
         listen(port, (socket) => {
           socket.onData = () => {
-            socket.write(Buffer.from(`HTTP/1.0 ${this.workload === "ready" ? 200 : 503}\r\n\r\n`));
+            socket.write(Buffer.from(`HTTP/1.0 ${this.stateOf("web") === "ready" ? 200 : 503}\r\n\r\n`));
             socket.close();
           };
         });
@@ -68,12 +77,14 @@ export class Node {
 
   async boot(): Promise<void> {
     this.host.hasPower = true;
+    this.controlPlane.followPower(this.host);
     if (!this.#isRegistered) await this.register();
     await this.#startPods();
   }
 
   cutPower(): void {
     this.host.hasPower = false;
+    this.controlPlane.followPower(this.host);
     for (const { process } of this.pods) process?.kill();
     this.host.tables.clear();
   }
@@ -99,15 +110,15 @@ export class Node {
 
   async drain(): Promise<void> {
     await this.setCordoned(true);
-    await this.#setWorkload("terminating");
+    await this.#setPodState("terminating");
     const controller = this.pods.find(({ component }) => component === "controller");
     await Promise.all([controller?.remove(), Bun.sleep(terminationMs)]);
-    await this.#setWorkload("gone");
+    await this.#setPodState("gone");
   }
 
   setHasWorkload(hasWorkload: boolean): Promise<void> {
     this.#hasWorkload = hasWorkload;
-    return this.#setWorkload(hasWorkload ? "ready" : "gone");
+    return this.options.endpointsChanged();
   }
 
   async delete(): Promise<void> {
@@ -119,11 +130,11 @@ export class Node {
   async #startPods(): Promise<void> {
     for (const pod of this.#isCordoned ? [this.speaker] : this.pods)
       if (!pod.process?.isAlive) await pod.start();
-    if (!this.#isCordoned && this.#hasWorkload) await this.#setWorkload("ready");
+    if (!this.#isCordoned) await this.#setPodState("ready");
   }
 
-  #setWorkload(state: Node["workload"]): Promise<void> {
-    this.workload = state;
+  #setPodState(state: PodState): Promise<void> {
+    this.#podState = state;
     return this.options.endpointsChanged();
   }
 
@@ -133,11 +144,11 @@ export class Node {
   }
 
   async #followKubelet(): Promise<void> {
-    const { host } = this;
-    const control = host.lan.kernel.process.host;
-    if (host.lan.reaches(host, control) && host.lan.reaches(control, host))
-      this.#heardAtMs = performance.now();
-    const isReady = performance.now() < this.#heardAtMs + nodeGraceMs;
+    const { host, controlPlane } = this;
+    if (controlPlane.serves(host)) this.#heardAtMs = performance.now();
+    // A new kube-controller-manager gives each ready node the whole time again.
+    const sinceMs = Math.max(this.#heardAtMs, this.isReady ? controlPlane.managedSinceMs : -Infinity);
+    const isReady = performance.now() < sinceMs + nodeGraceMs;
     if (isReady === this.isReady || !this.#isRegistered) return;
     this.isReady = isReady;
     await this.#setStatus({ conditions: [{ type: "Ready", status: isReady ? "True" : "Unknown" }] });

@@ -20,20 +20,31 @@ import {
   type Status,
   type Stream,
 } from "../../../lasting/site.ts";
-import { labelsOf, objectsOf, servicesOf, type WatchedService } from "../../../lasting/workload.ts";
-import { cardsOf, nodesOf, type Shape } from "../../../network/shapes.ts";
+import {
+  callerOf,
+  type InnerService,
+  innerServicesOf,
+  labelsOf,
+  objectsOf,
+  servicesOf,
+  type WatchedService,
+} from "../../../lasting/workload.ts";
+import { cardsOf, nodesOf, type Shape, serversOf } from "../../../network/shapes.ts";
 import { ownNamespace, sliceOf } from "../../objects.ts";
 import { readStatus } from "../invariants/problems.ts";
 import type { Plug } from "../os/card.ts";
 import { Host, type Lan } from "../os/lan.ts";
-import { Api, adminToken, apiPort } from "../world/api.ts";
+import { Api, adminToken } from "../world/api.ts";
 import { clusterAsn, routers } from "../world/changes.ts";
 import { processWithToken } from "../world/pod.ts";
 import { Router } from "../world/router.ts";
 import { installation } from "../world/world.ts";
+import { ControlPlane } from "./control_plane.ts";
 import { addDevice } from "./devices.ts";
+import { Endpoints } from "./endpoints.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
+import { type Outcome, sendToPod } from "./pod_traffic.ts";
 import { startStreams } from "./streams.ts";
 import { Traffic } from "./traffic.ts";
 import { SimulatedUser } from "./user.ts";
@@ -46,6 +57,13 @@ const patienceMs = 10_000;
 const livenessMs = 40_000;
 /** On a full node, each of these waits for the CPU again and again, for a random time up to this one. */
 const fullNodeDelayMs = { main: 400, worker: 100, nft: 500 };
+
+/** A connection that a round holds open. */
+interface Held {
+  readonly service: string;
+  readonly owner: Host;
+  send(): Outcome;
+}
 
 export function plugsOf(shape: Shape, machine: string): Plug[] {
   return cardsOf(shape, machine).map((card) => ({ ...card, prefixLength: 24 }));
@@ -69,8 +87,13 @@ export class SimulatedSite implements Site {
   };
   readonly user: SimulatedUser;
   readonly #api: Api;
+  readonly #controlPlane: ControlPlane;
+  readonly #endpoints: Endpoints;
   readonly #nodes: readonly Node[];
   readonly #services: readonly WatchedService[];
+  readonly #innerServices: readonly InnerService[];
+  /** The node of the Pod that calls the cluster IPs. */
+  readonly #caller: Host;
   readonly #traffic: Traffic;
   readonly #writes: { at: number; text: string }[] = [];
   #breaks: Record<string, number[]> = {};
@@ -90,7 +113,18 @@ export class SimulatedSite implements Site {
         this.#writes.push({ at: Date.now(), text: `${method} ${path} by ${pod}` });
     });
     this.#services = servicesOf(shape);
+    this.#innerServices = innerServicesOf(shape);
     const names = nodesOf(shape);
+    const hosts = new Map([
+      ["control", lan.kernel.process.host],
+      ...names.map((name) => [name, hostOf(name)]),
+    ]);
+    this.#caller = hosts.get(callerOf(shape));
+    this.#controlPlane = new ControlPlane(
+      lan,
+      this.#api,
+      serversOf(shape).map((name) => hosts.get(name)),
+    );
     // Rounds break the first nodes, and sometimes the last one too, so that they hit one controller but not both.
     const withController = [names[0], names[Math.floor(names.length / 2)]];
     this.#nodes = names.map((name) => {
@@ -99,29 +133,33 @@ export class SimulatedSite implements Site {
         shape.machines[name].hasSpeaker && "speaker",
       ].filter(Boolean);
       const endpointsChanged = () => this.user.writeEndpoints();
-      return new Node(hostOf(name), this.#api, {
+      return new Node(hosts.get(name), this.#api, this.#controlPlane, {
         settings,
         labels: labelsOf(shape, name),
         components,
         endpointsChanged,
       });
     });
-    this.user = new SimulatedUser(lan, this.#api, this.#nodes, this.#services);
+    this.#endpoints = new Endpoints(this.#controlPlane, this.#nodes);
+    this.user = new SimulatedUser(lan, this.#api, this.#nodes, this.#endpoints, this.#allServices);
     const router = new Router(hostOf("router"), routers.external.asn);
     router.honoursGracefulShutdown = network.router.honoursGracefulShutdown;
     router.start();
-    this.#traffic = new Traffic(hostOf("client"), router, this.#nodes, shape.poolSubnet);
+    this.#traffic = new Traffic(hostOf("client"), router, this.#nodes, this.#endpoints, shape.poolSubnet);
   }
 
   /** The device is in the network before any node boots. */
   async install(device?: Device): Promise<void> {
     const hosts = this.#nodes.map(({ host }) => host);
     if (device) addDevice(this.lan, hosts, device);
-    process.env.KUBERNETES_SERVICE_HOST = this.lan.kernel.process.host.address;
-    process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
+    await this.#controlPlane.start({
+      listedAt: (node) => this.#endpoints.apiServersAt(node),
+      stepped: () => this.#endpoints.spread(),
+      managerResumed: () => this.user.writeEndpoints(),
+    });
     const objects = [
       ...installation,
-      ...this.#services.map(({ name }) => sliceOf(name, [], true)),
+      ...this.#allServices.map(({ name }) => sliceOf(name, [], true)),
       ...objectsOf(this.network.shape, this.network.router, {
         myASN: clusterAsn,
         peerASN: routers.external.asn,
@@ -177,15 +215,19 @@ export class SimulatedSite implements Site {
   }
 
   async startClient(): Promise<Client> {
-    const lost = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
-    const deadPaths = structuredClone(lost);
+    const lost = this.#emptyLists();
+    const deadPaths = this.#emptyLists();
+    const lose = (name: string): void => {
+      lost[name].push(Date.now());
+      this.lan.scheduler.trace("client", `loses a request to ${name}`);
+    };
     const timer = setInterval(() => {
       for (const service of this.#services) {
         if (this.#traffic.hasDeadPath(service)) deadPaths[service.name].push(Date.now());
-        if (this.user.isServed(service) && this.#traffic.connect(service)) continue;
-        lost[service.name].push(Date.now());
-        this.lan.scheduler.trace("client", `loses a request to ${service.name}`);
+        if (!this.user.isServed(service) || !this.#traffic.connect(service)) lose(service.name);
       }
+      for (const service of this.#caller.hasPower ? this.#innerServices : [])
+        if (!this.#traffic.pods.throughProxy(this.#caller, service)) lose(service.name);
     }, requestEveryMs);
     return {
       lost: async () => structuredClone(lost),
@@ -195,28 +237,28 @@ export class SimulatedSite implements Site {
   }
 
   async holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>> {
-    const traffic = this.#traffic;
-    const all = this.#services
-      .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
+    const all = this.#allServices
+      .filter(({ transport }) => transport !== "UDP")
+      .flatMap((service) => Array.from({ length: connectionsPerService }, () => this.#open(service)))
       .filter(Boolean);
     const answeredAt = new Map(all.map((connection) => [connection, Date.now()]));
-    const breaks = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
+    const breaks = this.#emptyLists();
     const timer = setInterval(() => {
       for (const [connection, lastAt] of answeredAt) {
-        const outcome = traffic.send(connection);
+        const outcome = connection.send();
         if (outcome === "answered") answeredAt.set(connection, Date.now());
         else if (outcome === "reset" || (!counted && Date.now() > lastAt + patienceMs)) {
           answeredAt.delete(connection);
           const { service, owner } = connection;
-          breaks[service.name].push(Date.now());
-          this.lan.scheduler.trace("client", `loses a connection to ${service.name} on ${owner.name}`);
+          breaks[service].push(Date.now());
+          this.lan.scheduler.trace("client", `loses a connection to ${service} on ${owner.name}`);
         }
       }
     }, segmentEveryMs);
     await work();
     clearInterval(timer);
-    for (const [connection, lastAt] of answeredAt)
-      if (!counted && Date.now() > lastAt + segmentEveryMs) breaks[connection.service.name].push(Date.now());
+    for (const [{ service }, lastAt] of answeredAt)
+      if (!counted && Date.now() > lastAt + segmentEveryMs) breaks[service].push(Date.now());
     this.#breaks = breaks;
     return Object.fromEntries(Object.entries(breaks).map(([name, { length }]) => [name, length]));
   }
@@ -235,6 +277,8 @@ export class SimulatedSite implements Site {
 
   async states(): Promise<States> {
     const controlPlane = this.lan.kernel.process.host;
+    if (!this.#controlPlane.serves(controlPlane))
+      return { status: { exitCode: 2, services: { reachable: 0 }, problems: [] }, healths: {} };
     const { status, text, needsAttention, explanations } = await readStatus({ controlPlane });
     this.lan.scheduler.trace("status", text);
     return {
@@ -274,6 +318,24 @@ export class SimulatedSite implements Site {
 
   async writesSince(time: number): Promise<string[]> {
     return this.#writes.filter(({ at }) => at >= time).map(({ text }) => text);
+  }
+
+  get #allServices(): (WatchedService | InnerService)[] {
+    return [...this.#services, ...this.#innerServices];
+  }
+
+  #emptyLists(): Record<string, number[]> {
+    return Object.fromEntries(this.#allServices.map(({ name }) => [name, []]));
+  }
+
+  #open(service: WatchedService | InnerService): Held | undefined {
+    const traffic = this.#traffic;
+    if ("transport" in service) {
+      const inner = traffic.pods.throughProxy(this.#caller, service);
+      return inner && { service: service.name, owner: inner.from, send: () => sendToPod(inner) };
+    }
+    const outer = traffic.connect(service);
+    return outer && { service: service.name, owner: outer.toPod.from, send: () => traffic.send(outer) };
   }
 
   #node(name: string): Node {

@@ -4,13 +4,14 @@ import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts
 import { ipv4Text } from "#core/l2/testing/mod.ts";
 import { addressOfText, addressToBytes, formatAddress } from "#core/net/mod.ts";
 import { bucketCount } from "#core/traffic/buckets.ts";
-import type { WatchedService } from "../../../lasting/workload.ts";
-import { livingPods } from "../invariants/requests.ts";
+import { ingressApp, type WatchedService } from "../../../lasting/workload.ts";
 import type { Card } from "../os/card.ts";
 import { delaysReset, passedOn } from "../os/kernel.ts";
 import type { Host } from "../os/lan.ts";
 import type { Router } from "../world/router.ts";
+import type { Endpoints } from "./endpoints.ts";
 import type { Node } from "./node.ts";
+import { type Outcome, type PodConnection, PodTraffic, sendToPod } from "./pod_traffic.ts";
 
 /** Linux confirms a neighbour about this often. */
 const neighbourMs = 30_000;
@@ -23,14 +24,15 @@ const hopsMax = 40;
 export interface Connection {
   readonly service: WatchedService;
   readonly sourcePort: number;
-  /** The node that has the conntrack entry, and the node of the Pod. */
-  readonly owner: Host;
-  readonly pod: Node;
+  /** The way from the node that has the conntrack entry to the Pod, and on from there if that Pod is the ingress. */
+  readonly toPod: PodConnection;
+  readonly toBackend?: PodConnection;
   /** When a node without the entry first had to reset it. */
   unknownSinceMs?: number;
 }
 
 export class Traffic {
+  readonly pods: PodTraffic;
   /** The neighbour cache of {@link #lastHop}. */
   readonly #neighbours = new Map<string, { card: Card | undefined; askAtMs: number; failsAtMs?: number }>();
   /** The card from which requests enter the pool's subnet: the client's, or else the router's. */
@@ -41,9 +43,11 @@ export class Traffic {
     private readonly client: Host,
     private readonly router: Router,
     private readonly nodes: readonly Node[],
+    endpoints: Endpoints,
     poolSubnet: number,
   ) {
     this.#random = client.lan.scheduler.randomFor("traffic");
+    this.pods = new PodTraffic(nodes, endpoints, this.#random);
     this.#lastHop = client.cardIn(poolSubnet) ?? router.host.cardIn(poolSubnet);
     this.#lastHop.packetSockets.add((frame) => this.#learn(frame));
   }
@@ -65,20 +69,27 @@ export class Traffic {
     const sourcePort = Math.floor(this.#random() * 65_536);
     const entry = this.#entryFor(service, sourcePort);
     const owner = entry && this.#ownerOfBucket(entry, service, sourcePort);
-    const pods = owner ? this.#podsAt(owner, service) : [];
-    const pod = pods[Math.floor(this.#random() * pods.length)];
-    const { lan } = this.client;
-    const isAnswered =
-      pod && pod.workload !== "gone" && lan.transitMs(owner, pod.host) && lan.transitMs(pod.host, owner);
+    const toPod = this.#connectToPod(owner, service);
     if (entry) this.#showToWatchers(service, sourcePort, tcpFlag.syn);
-    if (isAnswered) this.#showToWatchers(service, sourcePort, tcpFlag.syn | tcpFlag.ack);
-    return isAnswered ? { service, sourcePort, owner, pod } : undefined;
+    if (!toPod) return undefined;
+    this.#showToWatchers(service, sourcePort, tcpFlag.syn | tcpFlag.ack);
+    if (!service.isIngress) return { service, sourcePort, toPod };
+    const toBackend = this.pods.fromIngress(toPod.to);
+    return toBackend && { service, sourcePort, toPod, toBackend };
   }
 
   /** Sends one segment of an open connection. */
-  send(connection: Connection): "answered" | "lost" | "reset" {
-    const { service, sourcePort, owner, pod, unknownSinceMs } = connection;
-    if (pod.workload === "gone" || !owner.hasPower) return "reset";
+  send(connection: Connection): Outcome {
+    const outcome = this.#sendToOwner(connection);
+    const { toPod, toBackend } = connection;
+    if (!toBackend || outcome !== "answered") return outcome;
+    return sendToPod(toPod) === "answered" ? sendToPod(toBackend) : "lost";
+  }
+
+  #sendToOwner(connection: Connection): Outcome {
+    const { service, sourcePort, toPod, unknownSinceMs } = connection;
+    const owner = toPod.from;
+    if (toPod.to.stateOf(toPod.app) === "gone" || !owner.hasPower) return "reset";
     const segment = {
       address: service.address,
       port: 80,
@@ -181,13 +192,19 @@ export class Traffic {
     return isAnswered ? card.host : undefined;
   }
 
-  /** The Pods among which the speaker's rules, or else kube-proxy, choose. Terminating Pods are kube-proxy's last resort. */
-  #podsAt(entry: Host, { address, policy }: WatchedService): Node[] {
-    if (policy === "Local") return this.nodes.filter(({ host }) => host === entry);
-    const inState = (state: Node["workload"]) =>
-      this.nodes.filter(({ workload, isReady }) => isReady && workload === state);
-    const ready = inState("ready");
-    return livingPods(entry, address, 80, this.nodes) ?? (ready.length > 0 ? ready : inState("terminating"));
+  /** The choice of a Pod is drawn even without an `owner`, so that a lost request does not shift the random numbers of later ones. */
+  #connectToPod(
+    owner: Host | undefined,
+    { address, policy, isIngress }: WatchedService,
+  ): PodConnection | undefined {
+    const app = isIngress ? ingressApp : "web";
+    if (owner && policy === "Cluster")
+      return this.pods.throughProxy(owner, { address, port: 80, transport: "TCP", app });
+    return this.pods.toOneOf(
+      owner,
+      this.nodes.filter(({ host }) => host === owner),
+      app,
+    );
   }
 
   #learn(frame: Uint8Array): void {

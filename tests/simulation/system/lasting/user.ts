@@ -1,10 +1,11 @@
 /** A user of the simulated site, and what Kubernetes makes of that user's Services: their endpoints and kube-proxy's rules. */
 import { resources } from "#k8s/mod.ts";
 import type { User } from "../../../lasting/site.ts";
-import type { WatchedService } from "../../../lasting/workload.ts";
-import { resourceOf, sliceOf } from "../../objects.ts";
+import { type InnerService, ingressApp, type WatchedService } from "../../../lasting/workload.ts";
+import { resourceOf } from "../../objects.ts";
 import type { Filter, Lan } from "../os/lan.ts";
 import type { Api } from "../world/api.ts";
+import type { Endpoints } from "./endpoints.ts";
 import type { Node } from "./node.ts";
 
 export class SimulatedUser implements User {
@@ -16,7 +17,8 @@ export class SimulatedUser implements User {
     private readonly lan: Lan,
     private readonly api: Api,
     private readonly nodes: readonly Node[],
-    private readonly services: readonly WatchedService[],
+    private readonly endpoints: Endpoints,
+    private readonly services: readonly (WatchedService | InnerService)[],
   ) {}
 
   async create(object: object): Promise<void> {
@@ -48,29 +50,35 @@ export class SimulatedUser implements User {
   }
 
   /** Whether kube-proxy passes a request for the Service's address to a Pod that listens. */
-  isServed({ name, address }: WatchedService): boolean {
+  isServed({ name, address, isIngress }: WatchedService): boolean {
     const { metadata, spec } = this.#stored.get(name) ?? {};
     const hasAddress =
       metadata?.annotations["metallb.io/loadBalancerIPs"] === address && !spec.loadBalancerClass;
-    return hasAddress && spec.selector.app === "web" && !this.#closedPorts.has(name);
+    return (
+      hasAddress && spec.selector.app === (isIngress ? ingressApp : "web") && !this.#closedPorts.has(name)
+    );
   }
 
+  /** Does the work of kube-controller-manager, if one works. */
   async writeEndpoints(services = this.services): Promise<void> {
-    const listed = sliceOf(
-      "",
-      this.nodes.map(({ host }) => host.name),
-      true,
-    ).endpoints;
-    const endpoints = this.nodes.flatMap(({ workload, isReady }, at) => {
-      const terminating = workload === "terminating";
-      const conditions = { ready: isReady && !terminating, serving: isReady, terminating };
-      return workload === "gone" ? [] : { ...listed[at], conditions };
-    });
-    for (const { name } of services)
+    if (!this.endpoints.publish()) return;
+    for (const { name, port = 80, transport } of services) {
+      const app = this.#stored.get(name)?.spec.selector.app;
+      const endpoints = this.endpoints.published(app).map(({ node, address, state, isReady }) => ({
+        addresses: [address],
+        nodeName: node.host.name,
+        conditions: {
+          ready: isReady && state === "ready",
+          serving: isReady,
+          terminating: state === "terminating",
+        },
+        targetRef: { kind: "Pod" },
+      }));
       await this.api.server.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", {
-        endpoints: this.#stored.get(name)?.spec.selector.app === "web" ? endpoints : [],
-        ports: [{ name: "http", port: 80, protocol: "TCP" }],
+        endpoints,
+        ports: [{ name: transport ? name : "http", port, protocol: transport ?? "TCP" }],
       });
+    }
   }
 
   async #follow({ kind, metadata: { name } }: object, stored: object | undefined): Promise<void> {
@@ -80,8 +88,8 @@ export class SimulatedUser implements User {
     this.#stored.set(name, stored);
     this.lan.filters.delete(this.#closedPorts.get(name));
     this.#closedPorts.delete(name);
-    const { targetPort = 80, nodePort } = stored?.spec.ports[0] ?? {};
-    if (targetPort !== 80) {
+    const { targetPort = service.port ?? 80, nodePort } = stored?.spec.ports[0] ?? {};
+    if (targetPort !== (service.port ?? 80)) {
       const isAbout = (address: string, port: number): boolean =>
         address === service.address || port === nodePort;
       this.#closedPorts.set(name, { isAbout, nodes: this.nodes.map(({ host }) => host.name), refused: 1 });

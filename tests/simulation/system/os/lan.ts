@@ -127,6 +127,8 @@ export class Lan {
   readonly noises = new Set<Noise>();
   /** Addresses that answer through these nodes only. */
   readonly filters = new Set<Filter>();
+  /** For each of these addresses, a function that chooses the host to which a new TCP connection leads. */
+  readonly clusterIps = new Map<string, (from: Host) => Host | undefined>();
   /** Above 0: the switch drops ARP and NDP that give an address another MAC than the port's. */
   inspections = 0;
   /** Whether node ports answer within a subnet too. They know nothing of the faults that keep a node from delivering. */

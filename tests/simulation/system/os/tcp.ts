@@ -63,7 +63,9 @@ export class TcpSocket<Data = Uint8Array> implements Descriptor {
     const { host } = thread.process;
     const socket = new TcpSocket<Data>(
       thread,
-      address === "127.0.0.1" ? host : host.lan.hosts.get(address),
+      address === "127.0.0.1"
+        ? host
+        : (host.lan.hosts.get(address) ?? host.lan.clusterIps.get(address)?.(host)),
       port,
     );
     socket.#send("SYN");

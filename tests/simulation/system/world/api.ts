@@ -2,6 +2,7 @@ import { speakerAudience } from "#core/cluster/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 import { ownNamespace } from "../../objects.ts";
 import { type HttpRequest, type HttpSocket, listenHttp, respond } from "../os/http.ts";
+import type { Process } from "../os/process.ts";
 import type { Scheduler } from "../os/scheduler.ts";
 
 export const apiPort = 6443;
@@ -40,6 +41,7 @@ export interface Write {
 }
 
 const delayMaxMs = 4_000;
+const quorumEveryMs = 500;
 
 /** The sandbox's API server on the LAN, behind a proxy that injects faults. A Pod's token is its name. */
 export class Api {
@@ -55,6 +57,14 @@ export class Api {
     this.#random = scheduler.randomFor("api");
     this.server.addToken(adminToken, { username: "admin", groups: ["system:masters"] });
     listenHttp(apiPort, (request, socket) => this.#handle(request, socket));
+  }
+
+  /** Also serves in this process, for as long as it lives. While `hasQuorum` is false, requests and the events of watches wait. */
+  serveIn({ main, host }: Process, hasQuorum: () => boolean): void {
+    // The store's timers must not end with one server, so the simulator's thread does the work.
+    const handle = async (request: HttpRequest, socket: HttpSocket): Promise<void> =>
+      void host.lan.kernel.after(0, () => this.#handle(request, socket, hasQuorum));
+    main.after(0, () => listenHttp(apiPort, handle));
   }
 
   /** The token that the controllers show to the speakers. No kubelet renews it, so it lasts for a year. */
@@ -91,11 +101,16 @@ export class Api {
     return false;
   }
 
-  async #handle(request: HttpRequest, socket: HttpSocket): Promise<void> {
+  async #handle(request: HttpRequest, socket: HttpSocket, hasQuorum = () => true): Promise<void> {
+    while (!hasQuorum()) {
+      await Bun.sleep(quorumEveryMs);
+      if (socket.isClosed) return;
+    }
     const pod = new Headers(request.headers).get("Authorization")?.slice("Bearer ".length) ?? "";
     if (this.#strikes("slow", pod)) await Bun.sleep(this.#random() * delayMaxMs);
     const response = await this.#answer(request, pod);
-    if (response.ok && request.url.includes("watch=true")) return this.#stream(response, socket, pod);
+    if (response.ok && request.url.includes("watch=true"))
+      return this.#stream(response, socket, pod, hasQuorum);
     if (this.#strikes("slow", pod)) await Bun.sleep(this.#random() * delayMaxMs);
     await respond(socket, response);
   }
@@ -124,13 +139,19 @@ export class Api {
     );
   }
 
-  async #stream({ status, headers, body }: Response, socket: HttpSocket, pod: string): Promise<void> {
+  async #stream(
+    { status, headers, body }: Response,
+    socket: HttpSocket,
+    pod: string,
+    hasQuorum: () => boolean,
+  ): Promise<void> {
     const reader = (body as ReadableStream<Uint8Array>).getReader();
     socket.onEnd = () => void reader.cancel();
     if (socket.isClosed) return socket.onEnd();
     this.#watches.set(socket, pod);
     socket.write({ status, headers });
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
+      while (!hasQuorum() && !socket.isClosed) await Bun.sleep(quorumEveryMs);
       if (this.#strikes("lagging-watches", pod)) await Bun.sleep(this.#random() * delayMaxMs);
       if (this.#strikes("expired-watches", pod)) continue;
       socket.write(this.#strikes("repeated-events", pod) ? eachLineTwice(read.value) : read.value);
