@@ -39,6 +39,10 @@ const nodeDidNotDeliver = {
   ko: "노드가 트래픽을 전달하지 못했기 때문입니다",
 };
 const noPodWasReady = { en: "no Pod was ready", ko: "준비된 파드가 없었기 때문입니다" };
+const podsWereOnDeadNode = {
+  en: "every ready Pod was on an unreachable node",
+  ko: "준비된 파드가 모두 연결되지 않는 노드에 있었기 때문입니다",
+};
 const podsWereGone = { en: "the Pods were gone", ko: "파드가 사라졌기 때문입니다" };
 const routesWereKept = {
   en: "a router kept its routes to an unreachable node",
@@ -116,10 +120,7 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "some requests went to Pods on an unreachable node",
     ko: "일부 요청이 연결되지 않는 노드의 파드로 갔기 때문입니다",
   },
-  "pods.all-on-dead-node": {
-    en: "every ready Pod was on an unreachable node",
-    ko: "준비된 파드가 모두 연결되지 않는 노드에 있었기 때문입니다",
-  },
+  "pods.all-on-dead-node": podsWereOnDeadNode,
   "connections.rules-fail": {
     en: "a node could not install its nftables rules",
     ko: "노드가 nftables 규칙을 설치하지 못했기 때문입니다",
@@ -149,6 +150,7 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "endpoints.pods-gone": podsWereGone,
   "endpoints.no-replicas": podsWereGone,
   "endpoints.not-ready": noPodWasReady,
+  "endpoints.on-dead-node": podsWereOnDeadNode,
   "endpoints.no-selector": { en: "no endpoint was ready", ko: "준비된 엔드포인트가 없었기 때문입니다" },
   "delivery.failed": nodeDidNotDeliver,
   "delivery.cannot-move": nodeDidNotDeliver,

@@ -8,18 +8,33 @@ import {
   computed,
   isDead,
   type OfState,
+  type ServiceRecord,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { answeringNodes, routingNodes } from "./announcements.ts";
 import { chosenPods } from "./chosen_pods.ts";
+import { clusterOf } from "./nodes.ts";
+import { offNodes } from "./off_nodes.ts";
 import { sharesOf } from "./shares.ts";
 import { namedNodes } from "./speakers.ts";
 
 export const deadNodes: OfState<ReadonlySet<string>> = computed(
   ({ nodeVerdicts }) => new Set(nodeVerdicts.keys().filter((node) => isDead(nodeVerdicts.get(node)))),
 );
+
+/** The nodes that are dead or off on purpose. Without a verdict, as while no controller runs, that of Kubernetes counts. */
+export const absentNodes: OfState<ReadonlySet<string>> = computed((state) => {
+  const givenUp = [...state.nodes.values()].flatMap(({ name, isUnreachable }) => (isUnreachable ? name : []));
+  return new Set(givenUp).difference(clusterOf(state).living).union(deadNodes(state)).union(offNodes(state));
+});
+
+/** The absent nodes, if they have all Pods of the Service, whether those are still listed as ready or not. */
+export function absentHosts(state: ClusterState, { endpoints }: ServiceRecord): string[] | undefined {
+  const hosts = [...new Set(endpoints.map(({ nodeName = "" }) => nodeName))];
+  return hosts.length > 0 && hosts.every((node) => absentNodes(state).has(node)) ? hosts : undefined;
+}
 
 export function avoidsDeadNodes({ netAdmin, safeMode }: SpeakerState): boolean {
   const { avoidsDeadNodes: isOn = false, problem, ebpfProxy, deadPodsError } = netAdmin ?? {};
@@ -91,6 +106,11 @@ export function lossOf(state: ClusterState, service: string): Loss | undefined {
     receivers: [...new Set(losses.flat().flatMap(({ node, lost }) => (lost > 0 ? node : [])))],
     percent: share > 0 ? Math.max(1, Math.round(100 * share)) : 0,
   };
+}
+
+/** Whether some or all requests for the Service go to Pods on dead nodes. */
+export function reachesDeadPods(state: ClusterState, service: string): boolean {
+  return nodesWithAllPods(state, service) !== undefined || (lossOf(state, service)?.percent ?? 0) > 0;
 }
 
 /** The share is that of the Service that loses most. */

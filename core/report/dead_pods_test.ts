@@ -140,3 +140,37 @@ test.each([
   expect(losses.map(({ percent }) => percent)).toEqual(percents);
   expect(withoutPods).toBe(event === "fails" ? 1 : 0);
 });
+
+const finding = { service: "default/db", address: "192.0.2.0", port: 80 };
+const unanswered = { delivery: { failedServices: [], unanswered: [finding] } };
+const notReadyOn = (...hosts) => ({
+  type: "endpoints",
+  service: "default/db",
+  endpoints: hosts.map((nodeName) => ({ addresses: [nodeName], nodeName, canServe: false })),
+  ready: 0,
+});
+const reasonsOf = ({ state }) => overview(state).problems.map(({ code, why }) => why?.code ?? code);
+
+test("a dead node explains a failed check before and after its Pod is NotReady, and after the speaker has dropped it", () => {
+  const cluster = afterDeath([["db", ["node3"]]], unanswered);
+  const isAppBlamed = () =>
+    explain(cluster.state, "default/db").some(({ why }) => why.code.startsWith("delivery."));
+  expect([reasonsOf(cluster), isAppBlamed()]).toEqual([["pods.all-on-dead-node", "node.down"], false]);
+  cluster.send(notReadyOn("node3"));
+  expect([reasonsOf(cluster), isAppBlamed()]).toEqual([["node.down", "endpoints.on-dead-node"], false]);
+  cluster.speaker("node1", { members: [dead] }).pass(20_000);
+  expect([reasonsOf(cluster), isAppBlamed()]).toEqual([["node.down", "endpoints.on-dead-node"], false]);
+  expect(overview(cluster.state).services.reachable).toBe(0);
+});
+
+test("a dead node explains a failed check while some requests go to its Pods", () => {
+  expect(reasonsOf(afterDeath([["db", nodes]], unanswered))).toEqual(["node.down", "pods.on-dead-node"]);
+});
+
+test("a dead node does not explain a failure of the Pods on other nodes", () => {
+  const avoided = afterDeath([["db", nodes]], { ...unanswered, netAdmin: avoiding });
+  expect(reasonsOf(avoided)).toEqual(["node.down", "delivery.unanswered"]);
+  const unready = afterDeath([["db", nodes, { selector: { app: "db" } }]]).send(notReadyOn("node2", "node3"));
+  unready.speaker("node1", { members: [dead] }).pass(20_000);
+  expect(reasonsOf(unready)).toEqual(["node.down", "endpoints.not-ready"]);
+});

@@ -2,6 +2,7 @@
 import { type ClusterState, type Instant, type SpeakerState, servingNodes } from "#core/cluster/mod.ts";
 import { neighbourPort } from "#core/delivery/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { reachesDeadPods } from "./dead_pods.ts";
 import { announcedService } from "./expected.ts";
 import { grouped } from "./problems/detected.ts";
 import { proofOfAddress } from "./proofs.ts";
@@ -48,7 +49,7 @@ export function unansweredServices(state: ClusterState): OfService[] {
   const reported = eachService(state, listOf);
   const listed = new Set(reported.map(({ first }) => first.service));
   const remembered: typeof reported = knownFailures(state)
-    .filter(({ service }) => !listed.has(service))
+    .filter(({ service }) => !listed.has(service) && !failsForLackOfPods(state, service))
     .map((first) => ({ first, nodes: [first.node] }));
   return [...reported, ...remembered].map(({ first, nodes }) => {
     const { service, address, port, nodePort, cause = "unanswered" } = first;
@@ -107,16 +108,26 @@ export function podNetworkFault(state: ClusterState): { why: Reason; services: S
   return { why, services: new Set(found.map(({ first }) => first.service)) };
 }
 
-/** One of the speakers' lists, with each Service once. */
+/**
+ * Whether the Service's Pods explain a failed check, which then says nothing about the application or the network. A finding can
+ * outlive the last ready Pod, because no later check corrects it.
+ */
+function failsForLackOfPods(state: ClusterState, service: string): boolean {
+  return state.ownServices.get(service)?.endpointsReady === 0 || reachesDeadPods(state, service);
+}
+
+/** One of the speakers' lists, with each Service once, and without the failures that its Pods explain. */
 function eachService<Item extends { service: string }>(
-  { speakers }: ClusterState,
+  state: ClusterState,
   listOf: (found: Found, node: string) => readonly Item[] | undefined,
 ): { first: Item; nodes: string[] }[] {
-  const all = speakers.announcers
+  const all = state.speakers.announcers
     .states()
     .flatMap(({ node, delivery }) =>
       ((delivery && listOf(delivery, node)) ?? []).map((item) => ({ node, item })),
     );
-  const groups = grouped(all, ({ item }) => item.service);
+  const groups = grouped(all, ({ item }) => item.service).filter(
+    ([{ item }]) => !failsForLackOfPods(state, item.service),
+  );
   return groups.map((same) => ({ first: same[0].item, nodes: [...new Set(same.map(({ node }) => node))] }));
 }

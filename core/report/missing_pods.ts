@@ -1,6 +1,8 @@
 /** Why a Service has no ready Pod. A command has also read the Pods and workloads, with the rights of its user. */
 import { byService, type ClusterState, graceMs, phaseOf, type ServiceRecord } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { absentHosts } from "./dead_pods.ts";
+import { namedNodes } from "./speakers.ts";
 
 /** Formats a selector as `kubectl get pods -l` takes it. */
 export function selectorText(selector: Readonly<Record<string, string>>): string {
@@ -9,7 +11,10 @@ export function selectorText(selector: Readonly<Record<string, string>>): string
     .join();
 }
 
-export function whyNoPods(state: ClusterState, { key, endpoints, podLoss }: ServiceRecord): Reason {
+export function whyNoPods(state: ClusterState, record: ServiceRecord): Reason {
+  const { key, endpoints, podLoss } = record;
+  const hosts = absentHosts(state, record);
+  if (hosts) return reason("endpoints.on-dead-node", { nodes: namedNodes(hosts) });
   const { namespace = "", selector = {} } = state.allocations.view(key) ?? {};
   const params = { namespace, selector: selectorText(selector) };
   if (params.selector === "") return reason("endpoints.no-selector");

@@ -1,4 +1,5 @@
 /** Whether a packet came back from a Service, on a way that its clients take. */
+
 import {
   type AddressProof,
   type ClusterState,
@@ -8,6 +9,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { endsByItself, whyUnannounced } from "./announcements.ts";
+import { reachesDeadPods } from "./dead_pods.ts";
 import { whyContested } from "./expected.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
 import { unreadCandidate, unreadSender } from "./unread_speakers.ts";
@@ -148,7 +150,12 @@ export function triesOf(state: ClusterState, service: string): ServiceTry[] {
     .filter(({ protocol, address, node }) => protocol === "bgp" || !routing.has(`${address} ${node}`))
     .sort((a, b) => Number(proofBy(a) !== undefined) - Number(proofBy(b) !== undefined))
     .flatMap(triesOn)
-    .slice(0, triesShownMax);
+    .slice(0, triesShownMax)
+    .map((step) =>
+      step.why.code === failures.silent && reachesDeadPods(state, service)
+        ? { ...step, why: reason("proof.dead-pods", step.why.params) }
+        : step,
+    );
 }
 
 /**

@@ -80,3 +80,12 @@ export const createObject = {
   ko: "이름을 고치거나 오브젝트를 만드세요",
 };
 export const correctValue = { en: "Correct the value", ko: "값을 고치세요" };
+/** A node that looks dead may only be unreachable, and Kubernetes detaches the volumes of a node with this taint by force. */
+export const outOfService = {
+  en: "Make sure that the node is powered off, and give it the taint node.kubernetes.io/out-of-service:NoExecute until it is back. On a node that still runs, the taint can corrupt volumes",
+  ko: "노드의 전원이 꺼진 것을 확인한 뒤, 노드가 돌아올 때까지 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙여 두세요. 아직 실행 중인 노드에 붙이면 볼륨이 손상될 수 있습니다",
+};
+export const replacePods = {
+  en: `${outOfService.en}. Pods without a local volume can then start elsewhere`,
+  ko: `${outOfService.ko}. 그러면 로컬 볼륨이 없는 파드는 다른 노드에서 시작할 수 있습니다`,
+};

@@ -1,6 +1,6 @@
 /* The problems of a Service without a ready Pod. The rows "endpoints.*" are their reasons, each with a remedy of its own. */
 import type { ProblemRow } from "../row.ts";
-import { fault } from "./common.ts";
+import { fault, replacePods } from "./common.ts";
 
 const withoutPods = {
   ...fault,
@@ -87,6 +87,14 @@ export const endpointRows = {
       en: "Read the Pods' events and conditions: `kubectl -n {namespace} describe pods -l {selector}`",
       ko: "파드의 이벤트와 컨디션을 확인하세요: `kubectl -n {namespace} describe pods -l {selector}`",
     },
+  },
+  "endpoints.on-dead-node": {
+    ...withoutPods,
+    text: {
+      en: "all Pods of the Service are on {nodes}, which is unreachable",
+      ko: "서비스의 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다",
+    },
+    remedy: replacePods,
   },
   "endpoints.no-selector": {
     ...withoutPods,

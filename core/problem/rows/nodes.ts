@@ -1,17 +1,18 @@
 import type { ProblemRow } from "../row.ts";
-import { checkNftables, openPorts, reportedFault, reportedFinding } from "./common.ts";
+import {
+  checkNftables,
+  openPorts,
+  outOfService,
+  replacePods,
+  reportedFault,
+  reportedFinding,
+} from "./common.ts";
 
 const ringFault = { ...reportedFault, kind: "ring-blocked", effect: "none" } as const;
 const rulesFault = { ...reportedFault, kind: "nftables", effect: "none" } as const;
 const rulesFinding = { ...reportedFinding, kind: "nftables", effect: "none" } as const;
 const sizeFinding = { ...reportedFinding, kind: "size-limit", effect: "none" } as const;
 const deadPods = { ...reportedFault, kind: "dead-pods", severity: "critical" } as const;
-
-/** A node that looks dead may only be unreachable, and Kubernetes detaches the volumes of a node with this taint by force. */
-const outOfService = {
-  en: "Make sure that the node is powered off, and give it the taint node.kubernetes.io/out-of-service:NoExecute until it is back. On a node that still runs, the taint can corrupt volumes",
-  ko: "노드의 전원이 꺼진 것을 확인한 뒤, 노드가 돌아올 때까지 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙여 두세요. 아직 실행 중인 노드에 붙이면 볼륨이 손상될 수 있습니다",
-};
 
 const secretFault = {
   ...reportedFault,
@@ -246,10 +247,7 @@ export const nodeRows = {
       en: "all ready Pods are on {nodes}, which is unreachable",
       ko: "준비된 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다",
     },
-    remedy: {
-      en: `${outOfService.en}. Pods without a local volume can then start elsewhere. Run stateless applications on several nodes`,
-      ko: `${outOfService.ko}. 로컬 볼륨이 없는 파드는 다른 노드에서 시작할 수 있습니다. 상태가 없는 애플리케이션은 여러 노드에서 실행하세요`,
-    },
+    remedy: replacePods,
   },
   "service.port-limit": {
     ...sizeFinding,

@@ -47,6 +47,8 @@ export const announcementsTexts = {
     "{nodes} is unreachable, and its Pods are still listed as ready. New connections avoid them, and go to the other Pods",
   "delivery.unchecked":
     'SYNs from the nodes to {address}, port {port}, get no answer through {nodes}. A policy may admit only clients. The annotation metallb.io/delivery-check: "false" ends the tries',
+  "proof.dead-pods":
+    "SYNs to {address}, port {port}, get no answer through {nodes}, because they go to Pods on an unreachable node",
   "proof.answers": "{by} sent a SYN for {address}, port {port}, through {node}, and a SYN-ACK came back",
   "proof.router-forwards":
     "{node} sent a SYN for {address} to the router of BGPPeer {peer}, which forwarded it",

@@ -16,10 +16,9 @@ import { isSentTo } from "#core/config/mod.ts";
 import { wouldExceedSafetyLimit } from "#core/pod_readiness/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
 import { chosenPods } from "../chosen_pods.ts";
-import { avoidsDeadNodes, deadNodes, isSteered } from "../dead_pods.ts";
+import { absentNodes, avoidsDeadNodes, isSteered } from "../dead_pods.ts";
 import { announcedService } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
-import { offNodes } from "../off_nodes.ts";
 import { grouped } from "../problems/detected.ts";
 import { defaultHoldSeconds, routerTimeouts } from "../router_timeouts.ts";
 import type { ExcludedNodes, FailureCost, ForecastCause } from "../shapes/forecast.ts";
@@ -50,8 +49,6 @@ const secondsUntil = {
   /** Until Kubernetes has noticed the death, and a Pod's toleration of 300 s is over. */
   replaced: 355,
 } as const;
-
-const absentNodes = computed((state) => deadNodes(state).union(offNodes(state)));
 
 /** The living nodes, and what the cluster's own parts need of them. */
 export const hostsOf: OfState<{

@@ -264,11 +264,9 @@ function notDelivering(state: ClusterState): Detected[] {
   return found;
 }
 
-/** One problem for each pair of nodes, or else for each Service. The Pods on a dead node have their own. */
+/** One problem for each pair of nodes, or else for each Service. */
 function lossy(state: ClusterState): Detected[] {
-  const all = lossyServices(state).filter(
-    ({ service }) => !unreachableServices(state).has(service) && !losses(state).has(service),
-  );
+  const all = lossyServices(state).filter(({ service }) => !unreachableServices(state).has(service));
   all.sort((a, b) => compareNames(a.service, b.service));
   return grouped(all, ({ service, nodes }) => nodes?.join() ?? service).map((same): Detected => {
     const [{ service: name, why, nodes = [] }] = same;

@@ -27,7 +27,7 @@ import {
   routingNodes,
   whyUnrouted,
 } from "../announcements.ts";
-import { nodesWithAllPods } from "../dead_pods.ts";
+import { absentHosts, nodesWithAllPods } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
 import { announcedService, expectedRoutes, isAdvertised, whyContested } from "../expected.ts";
 import { lintFindings, silencedFindings } from "../findings.ts";
@@ -151,9 +151,7 @@ function usedByOtherHost(state: ClusterState, service: string): Detected | undef
 }
 
 const unanswered = computedTable((state) => {
-  const unexplained = unansweredServices(state).filter(
-    ({ service }) => !withoutLivingPod(state).has(service) && !withoutPort(state, service),
-  );
+  const unexplained = unansweredServices(state).filter(({ service }) => !withoutPort(state, service));
   const all = unexplained.map(({ service: name, why, nodes = [] }) => {
     const code = isProblemCode(why.code) ? why.code : "delivery.unanswered";
     const subject = { kind: "Service", name } as const;
@@ -217,8 +215,8 @@ function discardingRouter(state: ClusterState, service: string): Detected | unde
 }
 
 /**
- * Finds a Service whose address is answered, but only for a Service that shares it, for Pods that use egress, or on a link where
- * no host asks for it.
+ * Finds a Service whose address is answered, but only for a Service that shares it, for Pods that use egress, for Pods of a dead node
+ * that the speaker still takes to be ready, or on a link where no host asks for it.
  */
 function announcedInVain(state: ClusterState, service: string): Detected | undefined {
   const { groups, services } = state;
@@ -228,7 +226,9 @@ function announcedInVain(state: ClusterState, service: string): Detected | undef
     const announced = announcedService(state, key);
     return hasEndpoints(key) || (announced !== undefined && hasEgressPods(announced));
   };
-  if (!hasEndpoints(service) && groups.groupOf(service)?.services.some(needsAddress))
+  const record = services.get(service);
+  const hasLostPods = (): boolean => record !== undefined && absentHosts(state, record) !== undefined;
+  if (!hasEndpoints(service) && (hasLostPods() || groups.groupOf(service)?.services.some(needsAddress)))
     return problemOf("announce.no-endpoints", subject);
   if (routingNodes(state, service).length > 0 || !isAdvertised(state, service, "bgpAdvertisements"))
     return undefined;

@@ -49,6 +49,8 @@ export const announcementsKo = {
     "{nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready 상태로 남아 있습니다. 새 연결은 이 파드를 피해 다른 파드로 갑니다",
   "delivery.unchecked":
     '노드에서 {address}의 {port} 포트로 보낸 SYN이 {nodes} 노드를 거쳐 응답을 받지 못합니다. 정책이 클라이언트만 허용하는 것일 수 있습니다. metallb.io/delivery-check: "false" 애너테이션을 붙이면 시도를 멈춥니다',
+  "proof.dead-pods":
+    "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 연결되지 않는 노드의 파드로 가므로 응답이 없습니다",
   "proof.answers":
     "{by} 노드가 {node} 노드를 거쳐 {address}의 {port} 포트로 SYN을 보냈고 SYN-ACK을 받았습니다",
   "proof.router-forwards":
