@@ -151,7 +151,10 @@ async function readSpeakerObjects(context: Context): Promise<SpeakerObjects> {
 }
 
 function loadSpeakers({ loop }: Context, speakerObjects: SpeakerObjects): Loaded {
-  const { objects, configurationStates, published, publishError, isControllerDown } = speakerObjects;
+  const { objects, configurationStates, publishError, isControllerDown } = speakerObjects;
+  const published = hasLostNode(loop.state, speakerObjects.published?.by)
+    ? undefined
+    : speakerObjects.published;
   const written = new WrittenStates(loop.state, objects, configurationStates);
   const unreported = new Set<string>();
   const sendSpeakers = (): void => {
@@ -184,6 +187,15 @@ function loadSpeakers({ loop }: Context, speakerObjects: SpeakerObjects): Loaded
     unreported: [...unreported].sort(),
     rejectedBySpeakers: rejectedBySpeakers(loop.state, configurationStates),
   };
+}
+
+/**
+ * Whether the controller's Pod was set NotReady because its node is dead. Its Lease then still counts for a while, but its reports
+ * are from before the fault.
+ */
+function hasLostNode(state: ClusterState, name: string | undefined): boolean {
+  const pod = state.latest("ownPods")?.controllers.find((each) => each.name === name);
+  return pod?.ready === false && pod.container?.isRunning === true && !pod.container.failsReadiness;
 }
 
 /** Logs a refusal in the form of the informers' warnings, so that it is collected with them. */
