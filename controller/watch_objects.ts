@@ -45,7 +45,10 @@ export function watchObjects({
   new EndpointIndex(caches.slices, (service, endpoints, index) => {
     if (service === apiService)
       loop.send({ type: "apiServers", addresses: [...index.servingAddresses(service)] });
-    if (service === webhookService) loop.send({ type: "controllers", nodes: [...readyNodes(endpoints)] });
+    if (service === webhookService) {
+      const unready = endpoints.flatMap(({ canServe, nodeName }) => (canServe ? [] : (nodeName ?? [])));
+      loop.send({ type: "controllers", nodes: [...readyNodes(endpoints)], unready });
+    }
     loop.send({
       type: "endpoints",
       service,

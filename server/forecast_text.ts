@@ -107,7 +107,7 @@ function groupsOf(all: readonly (NodeForecast & { lines: Line[] })[], common: Re
 
 function remediesOf(costs: readonly FailureCost[], words: Words): ForecastText["remedies"] {
   const commandsByText = new Map<string, Set<string>>();
-  for (const cost of costs.filter(({ isAccepted }) => !isAccepted))
+  for (const cost of costs.filter(({ isAccepted, isRemedyInUse }) => !isAccepted && !isRemedyInUse))
     for (const text of remedyTexts(cost, words))
       commandsByText.set(text, new Set([...(commandsByText.get(text) ?? []), ...(cost.commands ?? [])]));
   return Array.from(commandsByText, ([text, commands]) => ({ text, commands: [...commands] }));

@@ -46,3 +46,11 @@ test("in safe mode, the forecast does not recommend the settings that safe mode 
     `  Remedy: ${words("en").t("forecast.remedy.only-pods")}`,
   ]);
 });
+
+test("a remedy that is already applied is left out, and its cause is still shown", () => {
+  const costs = [{ ...cost("dead-pods", 55, "default/web"), isRemedyInUse: true }];
+  const nodes = [{ node: "node1", length: "minute", costs }];
+  const text = forecastLines({ ...forecast, nodes }, { unreported: [] }, words("en")).join("\n");
+  expect(text).toContain("default/web is down for about 55 s");
+  expect(text).not.toContain("Remedy");
+});

@@ -219,7 +219,9 @@ function speakerLines({ state }: ClusterReading, translate: Translate): string[]
   const isWell = (row: SpeakerRow): boolean => isReady(row) && row.answers;
   const stateText = (row: SpeakerRow): string => {
     if (row.isOff) return translate("off");
-    return isWell(row) ? readyText(row, translate) : `✗ ${translate(isReady(row) ? "silent" : "notReady")}`;
+    if (isWell(row)) return readyText(row, translate);
+    const fault = translate(isReady(row) ? "silent" : "notReady");
+    return `✗ ${row.isDraining ? translate("drainedAnd", { fault }) : fault}`;
   };
   const rows = speakerRows(state)
     .toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)))

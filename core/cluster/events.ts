@@ -89,8 +89,8 @@ export type LatestEvent =
   | { readonly type: "leaderFailures"; readonly failures: ControllerFailures | undefined }
   /** The addresses of the ready API servers, according to their EndpointSlices. */
   | { readonly type: "apiServers"; readonly addresses: readonly string[] }
-  /** The nodes that run a ready controller. */
-  | { readonly type: "controllers"; readonly nodes: readonly string[] }
+  /** The nodes that run a ready controller, and those whose controller is not ready. */
+  | { readonly type: "controllers"; readonly nodes: readonly string[]; readonly unready?: readonly string[] }
   /**
    * The controllers set the Pods of dead nodes NotReady (`--mark-dead-pods`). The safety limit keeps the Pods of the `heldBack`
    * nodes ready.

@@ -25,6 +25,7 @@ export {
   failureChange,
   hasInterface,
   isDraining,
+  isUnderMaintenance,
   lacksNdp,
   NodeAddresses,
   nodeChange,

@@ -113,6 +113,11 @@ export function peersOf(
   );
 }
 
+/** Whether an admin has prepared the node for maintenance, with `kubectl drain` or with the drain annotation. */
+export function isUnderMaintenance(view: NodeView | undefined): boolean {
+  return view !== undefined && (view.isCordoned === true || isDraining(view));
+}
+
 /** Whether the Node's drain annotation asks it to hand its addresses over. */
 export function isDraining({ annotations = {} }: Pick<NodeView, "annotations">): boolean {
   const drain = parseDrain(annotations);

@@ -3,7 +3,7 @@
  * during which this controller was observing. Time that nobody observed is shown as unknown, and never as up.
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { isDraining } from "#core/cluster/mod.ts";
+import { isUnderMaintenance } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { type Harm, presumedServices, serviceVerdicts, unreadNodes } from "#core/report/mod.ts";
@@ -230,10 +230,8 @@ export class Observer {
   }
 
   #followDrains({ nodes }: ClusterState, now: WallMs): void {
-    for (const name of [...this.#drains.names(), ...nodes.keys()]) {
-      const view = nodes.get(name);
-      this.#drains.set(name, view && (view.isCordoned || isDraining(view)) ? "drained" : undefined, now);
-    }
+    for (const name of [...this.#drains.names(), ...nodes.keys()])
+      this.#drains.set(name, isUnderMaintenance(nodes.get(name)) ? "drained" : undefined, now);
   }
 
   #newBoots({ nodes }: ClusterState, seenAt: WallMs): NodeBoot[] {

@@ -174,3 +174,13 @@ test("a dead node does not explain a failure of the Pods on other nodes", () => 
   unready.speaker("node1", { members: [dead] }).pass(20_000);
   expect(reasonsOf(unready)).toEqual(["node.down", "endpoints.not-ready"]);
 });
+
+test.each([
+  [{ isCordoned: true }, "node.down-drained", true],
+  [{ annotations: { "metallb.io/drain": "true" } }, "node.down-drained", true],
+  [{}, "node.down", undefined],
+])("a stopped node with %j has the reason %s", (view, code, isDraining) => {
+  const cluster = afterDeath([]).node("node3", view);
+  expect(reasonsOf(cluster)).toEqual([code]);
+  expect(overview(cluster.state).speakers.at(-1).isDraining).toBe(isDraining);
+});

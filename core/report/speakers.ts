@@ -6,6 +6,7 @@ import {
   computed,
   graceMs,
   isDraining,
+  isUnderMaintenance,
   type OfState,
   peersOf,
   type ReportingSpeaker,
@@ -85,12 +86,17 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
   const { node, pod, state: last, lastSeen, silent } = speaker;
   const current = reportOf(speaker);
   const view = state.nodes.get(node);
-  const isDrained = clusterOf(state).electorate.node(node)?.isDraining;
+  const condition = conditionOf(state, speaker);
+  // Whether a cordon moves traffic depends on the other speakers, which no longer matters once the node has stopped.
+  const hasStopped = condition === "down" || condition === "off";
+  const isDrained = hasStopped
+    ? isUnderMaintenance(view)
+    : clusterOf(state).electorate.node(node)?.isDraining;
   return {
     node,
     pod: pod.name,
     address: pod.podIP ?? "",
-    condition: conditionOf(state, speaker),
+    condition,
     answers: current !== undefined,
     isUnread: speaker.refusal && true,
     isOff: (current === undefined && offNodes(state).has(node)) || undefined,

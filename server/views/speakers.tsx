@@ -117,6 +117,7 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
           <Age at={speaker.lastSeen} />
         </span>
       )}
+      {speaker.isDraining && <MarkLine tone="info" word={t("speakers.draining")} />}
       <QuotedLine text={speaker.error} />
     </>
   );

@@ -17,6 +17,7 @@ export const reportedFinding = { ...finding, needsSpeakers: true } as const;
 export const egressFault = { ...reportedFault, kind: "egress", severity: "warning", effect: "none" } as const;
 export const egressFinding = { ...egressFault, mayBeIntended: true } as const;
 
+export const nodeDown = ["node.down", "node.down-drained"] as const;
 export const sessionDown = ["bgp.session-down", "bgp.session-failing"] as const;
 export const noCandidate = [
   "announce.no-candidate",

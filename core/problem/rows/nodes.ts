@@ -1,6 +1,7 @@
 import type { ProblemRow } from "../row.ts";
 import {
   checkNftables,
+  nodeDown,
   openPorts,
   outOfService,
   replacePods,
@@ -43,6 +44,22 @@ export const nodeRows = {
     remedy: {
       en: "Check the speaker's Pod and its node. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947. If the node is off on purpose, annotate it with metallb.io/ignore-findings=speaker.silent",
       ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다. 일부러 끈 노드라면 노드에 metallb.io/ignore-findings=speaker.silent 애너테이션을 붙이세요",
+    },
+  },
+  // This is a reason of "speaker.silent", with a remedy of its own.
+  "node.down-drained": {
+    ...reportedFault,
+    kind: "speaker-silent",
+    severity: "critical",
+    effect: "none",
+    isRepeated: true,
+    text: {
+      en: "node {node} is cordoned or drained, and the other speakers have lost it too. That is expected while it reboots or is switched off",
+      ko: "{node} 노드는 cordon 또는 드레인된 상태이며, 다른 스피커도 이 노드와 통신하지 못합니다. 재부팅 중이거나 꺼져 있다면 예상된 상태입니다",
+    },
+    remedy: {
+      en: "Start the node when its maintenance is over, and then end the drain. If it stays off, annotate it with metallb.io/ignore-findings=speaker.silent",
+      ko: "유지 보수가 끝나면 노드를 켠 뒤 드레인을 해제하세요. 계속 꺼 둘 노드라면 metallb.io/ignore-findings=speaker.silent 애너테이션을 붙이세요",
     },
   },
   "speaker.all-silent": {
@@ -101,7 +118,7 @@ export const nodeRows = {
     kind: "speaker-silent",
     severity: "critical",
     effect: "none",
-    explains: ["node.down"],
+    explains: nodeDown,
     text: {
       en: "the other nodes cannot reach {node}, but its kubelet reaches the API server. Its Pods therefore stay ready, and the controller has stopped setting them NotReady",
       ko: "다른 노드는 {node} 노드와 통신하지 못하지만 그 kubelet은 API 서버와 통신합니다. 그래서 파드가 Ready로 남고, 컨트롤러는 더 이상 파드를 NotReady로 설정하지 않습니다",
@@ -135,7 +152,7 @@ export const nodeRows = {
     explains: [
       "ring.blocked",
       "ring.cut-off",
-      "node.down",
+      ...nodeDown,
       "speaker.silent",
       "speaker.ready-but-silent",
       "conflict.two-nodes",
@@ -236,8 +253,8 @@ export const nodeRows = {
       ko: "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready 상태로 남아 있고, {by} 노드가 그 파드로 요청을 보냅니다",
     },
     remedy: {
-      en: `${outOfService.en}. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy or with sessionAffinity: ClientIP. Services with externalTrafficPolicy: Local always avoid them`,
-      ko: `${outOfService.ko}. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이런 파드를 피하지만 eBPF 프록시나 sessionAffinity: ClientIP에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다`,
+      en: `${outOfService.en}. The manual says which settings and Services avoid such Pods (docs/dead_nodes.md)`,
+      ko: `${outOfService.ko}. 어떤 설정과 서비스가 이런 파드를 피하는지는 매뉴얼에 있습니다(docs/ko/dead_nodes.md)`,
     },
   },
   "pods.all-on-dead-node": {
@@ -267,8 +284,8 @@ export const nodeRows = {
       ko: "{service} 서비스가 다운된 노드의 파드를 피하는 기능의 크기 한도를 넘습니다. 엔드포인트, 포트, 출발지 범위가 {size}개로 계산되며, 한도는 서비스 하나에 {serviceMax}개, 큰 서비스 전체에 {totalMax}개입니다. 광고와 장애 조치는 계속되지만, 다운된 노드의 파드가 NotReady가 될 때까지 요청이 그 파드로 갈 수 있습니다",
     },
     remedy: {
-      en: "Make this or other large Services smaller, or use externalTrafficPolicy: Local. With --mark-dead-pods, the controller sets a dead node's Pods NotReady within seconds",
-      ko: "이 서비스나 다른 큰 서비스의 크기를 줄이거나 externalTrafficPolicy: Local을 사용하세요. --mark-dead-pods를 켜면 컨트롤러가 다운된 노드의 파드를 몇 초 안에 NotReady로 바꿉니다",
+      en: "Make this or other large Services smaller, or use externalTrafficPolicy: Local",
+      ko: "이 서비스나 다른 큰 서비스의 크기를 줄이거나 externalTrafficPolicy: Local을 사용하세요",
     },
   },
   "service.serve-from-limit": {

@@ -1,5 +1,5 @@
 import type { ProblemRow } from "../row.ts";
-import { applyRoles, fault } from "./common.ts";
+import { applyRoles, fault, nodeDown } from "./common.ts";
 import { nodeRows } from "./nodes.ts";
 
 const notRunning = {
@@ -7,7 +7,7 @@ const notRunning = {
   kind: "own-pod",
   severity: "critical",
   effect: "none",
-  explains: ["speaker.silent", "node.down", ...nodeRows["speaker.silent"].explains],
+  explains: ["speaker.silent", ...nodeDown, ...nodeRows["speaker.silent"].explains],
 } as const;
 const refused = {
   ...notRunning,

@@ -124,8 +124,7 @@ export const announcementsTexts = {
   "announce.over-layer2": "node {node} answers for this address",
   "announce.other-node": "node {node} comes first now, and node {announcer} still answers",
   "announce.over-bgp": "node {node} announces this address over BGP",
-  "node.down":
-    "the other speakers have lost node {node} too, so it is down, isolated or still booting. Calls to its Pods from an ingress or by a cluster IP fail for about 50 s, unless the controller has --mark-dead-pods and safe mode is off",
+  "node.down": "the other speakers have lost node {node} too, so it is down, isolated or still booting",
   "bgp.restart-interrupts":
     "BGPPeer {peer} has no graceful restart, so each update of the speakers interrupts {service}. Only one node has a route for it. The other nodes forward the connections of Services that have several",
   "speaker.ready-but-silent": "its Pod is ready, so a firewall on the node or a wrong MTU may be the cause",

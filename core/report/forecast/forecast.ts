@@ -15,6 +15,7 @@ import {
   type NodeForecast,
 } from "../shapes/forecast.ts";
 import { refusingSpeakers } from "../unread_speakers.ts";
+import { isRemedyInUse } from "./remedies_in_use.ts";
 import { clusterRisks, hostsOf, podRisks, type Risk, serviceRisks } from "./risks.ts";
 import { secondPodCommand } from "./second_pod.ts";
 
@@ -35,9 +36,15 @@ const shared = new Map<string, Exposure>();
 
 function exposureOf(state: ClusterState, service: string, risks: Risk[], isDns?: true): Exposure {
   const isAccepted = serviceAnnotations.acceptOutage.read(state.allocations.view(service) ?? {}) || undefined;
-  const exposure = { risks: risks.sort(longestFirst), isAccepted, isDns };
+  const exposure = { risks: withRemedies(state, risks, service).sort(longestFirst), isAccepted, isDns };
   if (shared.size >= sharedMax) shared.clear();
   return shared.getOrInsert(JSON.stringify(exposure), exposure);
+}
+
+function withRemedies(state: ClusterState, risks: readonly Risk[], service?: string): Risk[] {
+  return risks.map((risk) =>
+    isRemedyInUse(state, risk.cause, service) ? { ...risk, isRemedyInUse: true } : risk,
+  );
 }
 
 function longestFirst(a: Risk | FailureCost, b: Risk | FailureCost): number {
@@ -57,7 +64,7 @@ const dnsExposures = computed((state) =>
 );
 
 const clusterRows = computed((state) =>
-  rowsOf(state, [...exposures(state), ...dnsExposures(state)], clusterRisks(state)),
+  rowsOf(state, [...exposures(state), ...dnsExposures(state)], withRemedies(state, clusterRisks(state))),
 );
 
 /** The failure forecast. With `namespaces`, it has only their Services, and nothing about the cluster's own components. */
@@ -77,6 +84,7 @@ export function serviceForecast(state: ClusterState, service: string): Forecast 
 
 /** Whether a remedy against that cause is still of use. For a Service that is down or gone, that is not known. */
 export function isStillExposed(state: ClusterState, cause: ForecastCause, service?: string): boolean {
+  if (isRemedyInUse(state, cause, service)) return false;
   const risks = service === undefined ? clusterRisks(state) : exposures(state).get(service)?.risks;
   return risks?.some((risk) => risk.cause === cause) ?? true;
 }
@@ -117,7 +125,15 @@ function rowsOf(state: ClusterState, all: Exposures, ofCluster: readonly Risk[])
         length,
         seconds: seconds < Infinity ? seconds : undefined,
       };
-      const key = JSON.stringify([risk.cause, risk.storage, risk.excluded, seconds, isPartial, marks]);
+      const key = JSON.stringify([
+        risk.cause,
+        risk.storage,
+        risk.excluded,
+        risk.isRemedyInUse,
+        seconds,
+        isPartial,
+        marks,
+      ]);
       for (const node of nodes.filter((each) => !counted.has(each))) {
         counted.add(node);
         const { count = 0, services = [] } = byNode.get(node)?.get(key) ?? {};
@@ -145,7 +161,7 @@ function rowsOf(state: ClusterState, all: Exposures, ofCluster: readonly Risk[])
 
 function withCommands(state: ClusterState, rows: readonly NodeForecast[]): Forecast {
   const complete = (cost: FailureCost): FailureCost =>
-    cost.cause === "only-pods" && !cost.isAccepted
+    cost.cause === "only-pods" && !cost.isAccepted && !cost.isRemedyInUse
       ? { ...cost, commands: cost.services.flatMap((service) => secondPodCommand(state, service) ?? []) }
       : cost;
   return {

@@ -17,6 +17,13 @@ const podNamed = (name: string, service = "default/web") => ({
   ready: 1,
   pods: [`${name} b`],
 });
+const statefulPods = {
+  ...podNamed("web-0"),
+  endpoints: [..."bc"].map((nodeName) => ({ addresses: ["x"], nodeName, canServe: true })),
+  ready: 2,
+  pods: ["web-0 b,web-1 c"],
+};
+const otherProxy = { "service.kubernetes.io/service-proxy-name": "other" };
 const stateless = (deployment: object, service = "default/web") => ({
   type: "workloads",
   byService: { [service]: { hasStorage: false, deployment: { replicas: 1, ...deployment } } },
@@ -181,9 +188,7 @@ test("it does not expect Pods to be set NotReady while the safety limit would pr
 });
 
 test("it does not expect the Pods of a StatefulSet to be set NotReady", () => {
-  const endpoints = [..."bc"].map((nodeName) => ({ addresses: ["x"], nodeName, canServe: true }));
-  const event = { ...podNamed("web-0"), endpoints, ready: 2, pods: ["web-0 b,web-1 c"] };
-  const { state } = clusterWith({ report: {}, events: [...marks, event] });
+  const { state } = clusterWith({ report: {}, events: [...marks, statefulPods] });
   expect(brief(forecastOf(state).nodes[1])).toBe("dead-pods 55");
 });
 
@@ -211,4 +216,43 @@ test("an incident advises only what is still missing", () => {
     "only-controller",
   ]);
   expect(advice({ events: marks })).toEqual([]);
+});
+
+const lostC = { ...profile, members: [{ node: "c", state: "dead", isNodeDead: true }] };
+const advised = ({ state }) => [
+  ...new Set(
+    forecastOf(state).nodes.flatMap(({ costs }) =>
+      costs.flatMap(({ cause, isRemedyInUse }) => (isRemedyInUse || cause === "failover" ? [] : cause)),
+    ),
+  ),
+];
+const causes = ({ state }) =>
+  new Set(forecastOf(state).nodes.flatMap(({ costs }) => costs.map(({ cause }) => cause)));
+
+test.each([
+  ["is still listed", apiOn("a", "b", "c")],
+  ["has left the endpoints", apiOn("a", "b")],
+])("while one of three servers is down and %s, nothing that the cluster has is advised", (_, servers) => {
+  const events = [...marks, servers, { type: "controllers", nodes: ["b"], unready: ["c"] }];
+  const cluster = clusterWith({ report: lostC, events }).silence("c");
+  expect([...causes(cluster)].sort()).toEqual(["failover", "one-of-two", "only-controller", "only-pods"]);
+  expect(advised(cluster)).toEqual([]);
+  expect(withPreventable({ isUnobserved: true, outages: [] }, cluster.state).preventable).toEqual([]);
+});
+
+test("a dead worker does not hide that the cluster has one server and one controller", () => {
+  const events = [apiOn("b"), { type: "controllers", nodes: ["b"] }];
+  const cluster = clusterWith({ pods: "ab", report: lostC, events }).silence("c");
+  cluster.node("b", { internalIPs: ["b"], labels: { "node-role.kubernetes.io/control-plane": "" } });
+  expect(advised(cluster).sort()).toEqual(["only-api-server", "only-controller"]);
+});
+
+test.each([
+  ["the default settings", { report: {} }, ["dead-pods"]],
+  ["only NET_ADMIN", { service: { labels: otherProxy } }, ["dead-pods"]],
+  ["the recommended settings", { service: { labels: otherProxy }, events: [...marks, statefulPods] }, []],
+])("with %s, the recommended settings are advised only if they are missing", (_, setup, expected) => {
+  const cluster = clusterWith(setup);
+  expect(causes(cluster)).toContain("dead-pods");
+  expect(advised(cluster)).toEqual(expected);
 });

@@ -33,6 +33,7 @@ export interface Risk {
   /** Infinity: until the node is back. */
   readonly seconds: number;
   readonly isPartial?: true;
+  readonly isRemedyInUse?: true;
   readonly storage?: FailureCost["storage"];
   readonly excluded?: ExcludedNodes[];
 }
@@ -59,7 +60,11 @@ export const hostsOf: OfState<{
   verdictSeconds: number;
 }> = computed((state) => {
   const nodes = [...state.nodes.keys()].filter((node) => !absentNodes(state).has(node)).sort(compareNames);
-  const addresses = state.latest("apiServers")?.addresses ?? [];
+  // A dead API server stays in the endpoints for a while.
+  const lost = new Set<string>(
+    [...absentNodes(state)].flatMap((node) => state.nodes.get(node)?.internalIPs ?? []),
+  );
+  const addresses = (state.latest("apiServers")?.addresses ?? []).filter((address) => !lost.has(address));
   const { takeover, extras } = membership(state);
   const ringSeconds = secondsUntil.ringVerdict + Math.ceil((takeover?.delayMs ?? 0) / 1_000);
   return {

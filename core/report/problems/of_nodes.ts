@@ -9,6 +9,7 @@ import {
   graceMs,
   hasStoppedPolling,
   hidesSafeMode,
+  isUnderMaintenance,
   type MissingRight,
   pollingFeature,
   servingNodes,
@@ -124,7 +125,8 @@ function ofSpeakers(state: ClusterState): Detected[] {
         };
       const guess = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
       const hint = overloaded.has(name) ? reason("overload.speaker-silent") : guess;
-      const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
+      const down = isUnderMaintenance(state.nodes.get(name)) ? "node.down-drained" : "node.down";
+      const why = dead.has(name) ? reason(down, { node: name }) : hint;
       return {
         code: "speaker.silent",
         subject: node(name),

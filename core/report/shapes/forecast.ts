@@ -42,6 +42,12 @@ const costSchema = v.object({
   excluded: v.optional(
     about("For `only-announcer`: why the other nodes would not take over", v.array(excludedNodesSchema)),
   ),
+  isRemedyInUse: v.optional(
+    about(
+      "The usual remedy for this cause is already applied, such as a second controller whose node is down",
+      flag,
+    ),
+  ),
   isDns: v.optional(about("The Service is the cluster's DNS", flag)),
   isAccepted: v.optional(about("The Services have `metallb.io/accept-outage`", flag)),
   count: about("Of the Services. 0 for a cost of the whole cluster", count),

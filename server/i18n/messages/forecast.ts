@@ -42,7 +42,7 @@ export const en = {
   "forecast.remedy.no-bfd": "Give the BGPPeer a bfdProfile, and turn BFD on at the router.",
   "forecast.remedy.stale-routes": "Do not switch the node off until its speaker is ready again.",
   "forecast.remedy.dead-pods":
-    "Requests avoid a dead node's Pods with profile=recommended, if that node runs a speaker. Calls inside the cluster and Services with session affinity also need Pods that may be set NotReady, and a control plane that outlives the node.",
+    "Use the recommended settings (profile=recommended). The speakers then avoid a dead node's Pods, and the controller sets those Pods NotReady within seconds.",
   "forecast.remedy.only-pods":
     "If the application is stateless, run two Pods on different nodes (docs/forecast.md#add-a-second-pod). Otherwise annotate the Service with metallb.io/accept-outage=true.",
   "forecast.remedy.storage":
@@ -76,7 +76,8 @@ export const en = {
   "forecast.excluded.session":
     "Bring up the BGP sessions of {nodes}. metallb status shows why they are down.",
   "forecast.excluded.other": "metallb explain shows what keeps {nodes} from announcing the Service.",
-  "forecast.remedy.only-controller": "Run two controllers on different nodes, as profile=recommended does.",
+  "forecast.remedy.only-controller":
+    "Run two controllers on different nodes (docs/installation.md#run-a-second-controller).",
   "forecast.remedy.only-api-server": "Run three control plane nodes, or keep the Pods of Services off them.",
 } as const;
 
@@ -125,7 +126,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.remedy.no-bfd": "BGPPeer에 bfdProfile을 지정하고 라우터에서 BFD를 켜세요.",
   "forecast.remedy.stale-routes": "스피커가 다시 준비될 때까지 노드를 끄지 마세요.",
   "forecast.remedy.dead-pods":
-    "profile=recommended를 쓰고 그 노드에 스피커가 있으면 요청이 다운된 노드의 파드를 피합니다. 클러스터 내부 호출과 세션 어피니티를 쓰는 서비스에는 NotReady로 설정할 수 있는 파드와, 그 노드 없이도 동작하는 컨트롤 플레인이 필요합니다.",
+    "권장 설정(profile=recommended)을 사용하세요. 그러면 스피커가 다운된 노드의 파드를 피하고, 컨트롤러가 몇 초 안에 그 파드를 NotReady로 설정합니다.",
   "forecast.remedy.only-pods":
     "상태가 없는 애플리케이션이면 파드 둘을 서로 다른 노드에서 실행하세요(docs/ko/forecast.md#두-번째-파드-추가). 그렇지 않으면 서비스에 metallb.io/accept-outage=true 애너테이션을 붙이세요.",
   "forecast.remedy.storage":
@@ -158,7 +159,8 @@ export const ko: Record<keyof typeof en, string> = {
     "광고의 BGPPeer 중 {nodes}에 적용되는 것이 없습니다. BGPPeer의 nodeSelectors나 광고의 peers를 바꾸세요.",
   "forecast.excluded.session": "{nodes}의 BGP 세션을 복구하세요. 끊긴 이유는 metallb status에 나옵니다.",
   "forecast.excluded.other": "{nodes}에서 서비스를 광고하지 않는 이유는 metallb explain에 나옵니다.",
-  "forecast.remedy.only-controller": "profile=recommended처럼 컨트롤러 둘을 서로 다른 노드에서 실행하세요.",
+  "forecast.remedy.only-controller":
+    "컨트롤러 둘을 서로 다른 노드에서 실행하세요(docs/ko/installation.md#두-번째-컨트롤러-실행하기).",
   "forecast.remedy.only-api-server":
     "컨트롤 플레인 노드를 셋으로 늘리거나, 그 노드에서 서비스의 파드를 실행하지 마세요.",
 };

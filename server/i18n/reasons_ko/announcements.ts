@@ -127,7 +127,7 @@ export const announcementsKo = {
   "announce.other-node": "지금은 {node} 노드가 먼저지만 아직 {announcer} 노드가 응답합니다",
   "announce.over-bgp": "{node} 노드가 이 주소를 BGP로 광고합니다",
   "node.down":
-    "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나, 네트워크가 끊겼거나, 아직 부팅 중입니다. 컨트롤러에 --mark-dead-pods가 없거나 안전 모드이면 인그레스나 클러스터 IP로 그 파드에 보내는 요청이 약 50초 동안 실패합니다",
+    "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나, 네트워크가 끊겼거나, 아직 부팅 중입니다",
   "bgp.restart-interrupts":
     "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 {service} 서비스가 잠시 중단됩니다. 이 서비스의 경로는 한 노드에만 있습니다. 경로가 여러 개인 서비스의 연결은 다른 노드가 전달합니다",
   "speaker.ready-but-silent": "파드는 Ready이므로 노드의 방화벽이나 잘못된 MTU가 원인일 수 있습니다",
