@@ -42,18 +42,25 @@ export function watchObjects({
     return { type: "storedFindings", pool: metadata.name, findings: view ? storedFindings(view) : [] };
   });
   const [webhookService] = clusterIpServices(namespace);
+  let sentScope: boolean | undefined;
   new EndpointIndex(caches.slices, (service, endpoints, index) => {
+    const areAll = caches.slices.keepsAll();
+    if (areAll !== sentScope) loop.send({ type: "watchedEndpoints", areAll, ownNamespace: namespace });
+    sentScope = areAll;
     if (service === apiService)
       loop.send({ type: "apiServers", addresses: [...index.servingAddresses(service)] });
     if (service === webhookService) {
       const unready = endpoints.flatMap(({ canServe, nodeName }) => (canServe ? [] : (nodeName ?? [])));
       loop.send({ type: "controllers", nodes: [...readyNodes(endpoints)], unready });
     }
+    const addresses = index.servingAddresses(service);
+    const [address] = addresses;
     loop.send({
       type: "endpoints",
       service,
       endpoints,
-      ready: index.servingAddresses(service).size,
+      ready: addresses.size,
+      address,
       pods: index.servingPods(service),
       ports: index.servedPorts(service),
     });

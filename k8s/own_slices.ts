@@ -39,7 +39,7 @@ export function watchOwnSlices(
   }: ClusterOptions & { readonly scope?: ServiceScope },
   services: Informer<ServiceView>,
   viewOf: (object: KubeObject) => EndpointSliceView,
-): Informer<EndpointSliceView> {
+): Informer<EndpointSliceView> & { keepsAll(): boolean } {
   const needed = new Set<string>();
   /** Undefined: all Services. One that is no longer needed stays until the next one comes. */
   let selected: ReadonlySet<string> | undefined;
@@ -82,7 +82,7 @@ export function watchOwnSlices(
     },
     removed: (view) => void needed.delete(serviceKey(view)),
   });
-  return slices;
+  return Object.assign(slices, { keepsAll: () => selected === undefined });
 }
 
 /** For Services whose slices are not watched. */

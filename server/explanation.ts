@@ -80,10 +80,10 @@ export function briefSummaryOf(
 }
 
 function checkText(
-  { proofs = [], unchecked, announcers, isLosing }: ServiceDetail,
+  { proofs = [], unchecked, announcers, isLosing, mayLose }: ServiceDetail,
   { t, reason }: Words,
 ): string[] {
-  if (isLosing) return [t("summary.losing")];
+  if (isLosing) return [t(mayLose ? "summary.may-lose" : "summary.losing")];
   if (unchecked) return announcers.length > 0 ? [t("summary.unchecked", { why: reason(unchecked) })] : [];
   return proofs.slice(0, 1).map(({ port, from, node, peer, at, since }) => {
     const path =

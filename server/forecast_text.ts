@@ -8,7 +8,7 @@ import type { Words } from "./i18n/mod.ts";
 const rowsShownMax = 10;
 const namedMax = 3;
 /** The remedies for these causes recommend a setting, which would not help in safe mode. */
-const causesInSettings: readonly ForecastCause[] = ["takeover-waits", "dead-pods"];
+const causesInSettings: readonly ForecastCause[] = ["takeover-waits", "dead-pods", "dead-backends"];
 
 interface Line {
   readonly text: string;
@@ -122,7 +122,7 @@ function remedyTexts({ cause, storage, excluded = [] }: FailureCost, words: Word
 }
 
 function costText(
-  { cause, seconds, count, services: names, isDns, isPartial, storage }: FailureCost,
+  { cause, seconds, count, services: names, isDns, isPartial, storage, avoidsDeadPods }: FailureCost,
   { t }: Words,
 ): string {
   const more = count > names.length ? ` ${t("attention.more", { count: count - names.length })}` : "";
@@ -137,7 +137,10 @@ function costText(
         : t(storage === "unknown" ? "forecast.minutesAtLeast" : "forecast.minutes", {
             count: Math.round(seconds / 60),
           });
-  const effect = t(isPartial ? "forecast.partly" : "forecast.down", { count, services, length });
+  if (avoidsDeadPods)
+    return t(cause === "one-of-two" ? "forecast.frozenOfTwo" : "forecast.frozen", { length });
+  const partly = cause === "dead-backends" ? "forecast.mayLose" : "forecast.partly";
+  const effect = t(isPartial ? partly : "forecast.down", { count, services, length });
   if (cause === "failover") return effect;
   const why = t(`forecast.cause.${cause}`, { count, length });
   return count === 0 ? why : t("forecast.because", { effect, cause: why });
@@ -145,5 +148,6 @@ function costText(
 
 export function forecastRemedy(cause: ForecastCause, { t }: Words): string | undefined {
   if (cause === "failover" || cause === "api-server") return undefined;
+  if (cause === "dead-backends") return t("forecast.remedy.dead-pods");
   return t(`forecast.remedy.${cause === "one-of-two" ? "only-api-server" : cause}`);
 }

@@ -23,9 +23,15 @@ export function problemDetails({ why, text }: Problem, words: Words): { ours: st
 
 /** Such as "178 Services are down"; empty if no Service suffers. */
 export function effectTexts({ effect }: Problem, { t }: Words): string[] {
-  return (["down", "waiting", "losing", "partial"] as const).flatMap((state) =>
-    effect?.[state] ? t(`problems.${state}`, { count: effect[state] }) : [],
-  );
+  const { down, waiting, losing = 0, mayLose = 0, partial } = effect ?? {};
+  const counts = [
+    ["down", down],
+    ["waiting", waiting],
+    ["losing", losing - mayLose],
+    ["may-lose", mayLose],
+    ["partial", partial],
+  ] as const;
+  return counts.flatMap(([state, count]) => (count ? t(`problems.${state}`, { count }) : []));
 }
 
 /** The remedy that stands in a Service's explanation, unless it needs values of another Service, or only leads to that explanation. */

@@ -22,7 +22,8 @@ export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; wo
   if (key === "unannounced" && service.isReachable) return { tone: "idle", word: t("service.elsewhere") };
   if (service.announcers.length > 0 && !service.isReachable)
     return { tone: "critical", word: t("service.unreachable") };
-  if (service.isLosing) return { tone: "warning", word: t("service.losing") };
+  if (service.isLosing)
+    return { tone: "warning", word: t(service.mayLose ? "service.may-lose" : "service.losing") };
   if (tone === "good") return { tone, word: t("service.answers") };
   return { tone, word: t(key === "announced" ? "services.state.unchecked" : `service.${key}`) };
 }

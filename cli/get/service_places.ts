@@ -31,9 +31,9 @@ function nodesOf({ announcers }: ServicePlace): string[] {
   return [...new Set(announcers.map(({ node }) => node))];
 }
 
-function stateOf({ health, phase, isLosing }: ServicePlace): string {
+function stateOf({ health, phase, isLosing, mayLose }: ServicePlace): string {
   if (phase) return { starting: "Starting", paused: "Paused" }[phase];
-  if (isLosing) return "LosingRequests";
+  if (isLosing) return mayLose ? "MayLoseRequests" : "LosingRequests";
   return health ? { answers: "Answering", announced: "NotChecked", down: "Down" }[health] : "Pending";
 }
 

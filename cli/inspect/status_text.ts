@@ -142,19 +142,20 @@ export function unknownLines(
   ];
 }
 
-/** A Service that loses requests is not counted as reachable here, although the API counts it so. */
+/** A Service that certainly loses requests is not counted as reachable here, although the API counts it so. */
 function servicesHead(services: Overview["services"], ignored: number, translate: Translate): string[] {
-  const { total, pending, losing = 0 } = services;
+  const { total, pending, losing = 0, mayLose = 0 } = services;
   const counts = {
     total,
-    reachable: services.reachable - losing,
-    losing,
+    reachable: services.reachable - (losing - mayLose),
+    losing: losing - mayLose,
     down: downCount(services),
     pending,
   };
   if (total + ignored === 0) return [translate("noServices")];
   return [
-    translate(losing > 0 ? "servicesLosing" : "services", counts),
+    translate(counts.losing > 0 ? "servicesLosing" : "services", counts),
+    ...(mayLose > 0 ? [`  ! ${translate("mayLose", { count: mayLose })}`] : []),
     ...(ignored > 0 ? [`  – ${translate("ignored", { count: ignored })}`] : []),
   ];
 }

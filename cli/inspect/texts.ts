@@ -19,6 +19,7 @@ const english = {
   triedNow: "Delivery check, just now:",
   probeRefused: "Cannot ask the speakers to check Service {service}: {error}",
   probeLate: "Not every speaker has reported a new result. What follows may be from an earlier check.",
+  mayLose: "may lose requests: {count}",
   noServices: "Services of type LoadBalancer: none",
   changeAtSource:
     "{by} ({name}) manages {target} and would undo a patch. Make this change in its source: {patch}",
@@ -134,6 +135,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   triedNow: "방금 실행한 전달 점검:",
   probeRefused: "{service} 서비스의 점검을 스피커에 요청할 수 없습니다: {error}",
   probeLate: "새 결과를 보고하지 않은 스피커가 있습니다. 아래 내용은 이전 점검의 결과일 수 있습니다.",
+  mayLose: "요청 실패 가능: {count}",
   noServices: "LoadBalancer 타입 서비스: 없음",
   changeAtSource:
     "{target} 오브젝트는 {by}({name})에서 관리하므로 패치가 되돌려집니다. 원본을 다음과 같이 바꾸세요: {patch}",

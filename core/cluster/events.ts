@@ -22,6 +22,8 @@ export type ClusterEvent =
       readonly endpoints: readonly EndpointView[];
       /** The number of endpoints that can serve. */
       readonly ready: number;
+      /** The address of one of these. It shows whether the Service's Pods are on the host network. */
+      readonly address?: string;
       /** For each slice with only a few such endpoints: their `pod node` pairs, separated by commas. */
       readonly pods?: readonly string[];
       /** The names of the Service's ports that these endpoints serve. */
@@ -89,6 +91,8 @@ export type LatestEvent =
   | { readonly type: "leaderFailures"; readonly failures: ControllerFailures | undefined }
   /** The addresses of the ready API servers, according to their EndpointSlices. */
   | { readonly type: "apiServers"; readonly addresses: readonly string[] }
+  /** Whether the endpoints of all Services are watched. Among many other Services, only those of our own are. */
+  | { readonly type: "watchedEndpoints"; readonly areAll: boolean; readonly ownNamespace: string }
   /** The nodes that run a ready controller, and those whose controller is not ready. */
   | { readonly type: "controllers"; readonly nodes: readonly string[]; readonly unready?: readonly string[] }
   /**

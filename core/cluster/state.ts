@@ -51,7 +51,8 @@ export interface ServiceRecord extends PodHistory {
   readonly key: string;
   endpoints: readonly EndpointView[];
   endpointsReady: number;
-  /** `pods` and `ports` are those of the last event `endpoints`. */
+  /** `address`, `pods` and `ports` are those of the last event `endpoints`. */
+  address?: string;
   pods?: readonly string[];
   ports?: readonly string[];
   /** The status is undefined if the Service needs no address from this load balancer. */
@@ -193,6 +194,8 @@ export class ClusterState {
   };
   /** Tracks the reads of the four fields above, which are modified in place. */
   readonly #index = new Index();
+  /** Tracks the reads of the Services that are not ours. */
+  readonly #othersIndex = new Index();
   readonly #configuration = new Cell<ValidatedConfiguration | undefined>(undefined, Object.is);
   /** The last event of each type. */
   readonly #latest = new Table<LatestEvent>();
@@ -240,6 +243,11 @@ export class ClusterState {
   /** All Services, including those of other types and classes, whose changes make no derived table recompute. */
   get services(): ReadonlyMap<string, ServiceRecord> {
     return this.#index.read(this.#services);
+  }
+
+  /** The same Services, for a derived value that must follow the changes of all of them. */
+  get followedServices(): ReadonlyMap<string, ServiceRecord> {
+    return this.#othersIndex.read(this.services);
   }
 
   /** The Services of each status, in the order in which they got it. */
@@ -475,6 +483,7 @@ export class ClusterState {
     service,
     endpoints,
     ready,
+    address,
     pods,
     ports,
   }: Extract<ClusterEvent, { type: "endpoints" }>): void {
@@ -486,7 +495,7 @@ export class ClusterState {
     if (!this.basis && !isEqual([record.endpointsReady, record.pods], [ready, pods]))
       this.knownFailures.forget(service);
     const podLoss = podLossAfter(record, endpoints, this.now.wallMs);
-    Object.assign(record, { endpoints, endpointsReady: ready, pods, ports, podLoss });
+    Object.assign(record, { endpoints, endpointsReady: ready, address, pods, ports, podLoss });
   }
 
   #storeOverdue(records: readonly ServiceRecord[]): Stored {
@@ -591,10 +600,12 @@ export class ClusterState {
     const [reports, refusing] = [speakers.announcers.states(), speakers.refusingNodes()];
     const living = speakers.all().filter(({ node }) => !isDead(nodeVerdicts.get(node)));
     nodeVerdicts.replace(judgeNodes(before, reports, withPod, activeNodes(this).size, now.wallMs, refusing));
-    // Routers keep the routes of a node that has died until their hold timers expire.
     for (const { node, state: last } of living) {
       const verdict = nodeVerdicts.get(node);
       if (!verdict || !isDead(verdict)) continue;
+      // After the reset delay, the speakers avoid its Pods for Services with session affinity too.
+      if (last?.netAdmin?.resetDelayMs) this.#tickAfter(last.netAdmin.resetDelayMs);
+      // Routers keep its routes until their hold timers expire.
       for (const { holdTimeMs = 0 } of last?.sessions ?? none)
         this.#tickAfter(Math.max(0, verdict.since + holdTimeMs - now.wallMs));
     }
@@ -614,6 +625,7 @@ export class ClusterState {
       for (const address of held) if (!addresses.includes(address)) this.speakers.traffic.release(address);
     }
     if (status || record.status || dnsServices.includes(key)) this.#index.changed();
+    else this.#othersIndex.changed();
     if (status) this.#followStart(record);
     if (!this.basis) this.knownFailures.review(key, addresses, this.speakers.announcers);
     if (status !== record.status) {

@@ -4,9 +4,9 @@
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { isOnOtherCard, timeoutsAfterDeath } from "#core/report/mod.ts";
+import { isIngressService, isOnOtherCard, timeoutsAfterDeath, unseenLossSeconds } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { movesDuring } from "./node_faults.ts";
+import { movesDuring, type NodeFaults } from "./node_faults.ts";
 import { type Fault, nodeOf, type Outage } from "./record.ts";
 
 /** An absence begins with the last heartbeat, which came at most this long before the fault. */
@@ -34,6 +34,30 @@ export function servicesOnlyOn(state: ClusterState, node: string, since: WallMs)
     const isOlder = (state.allocations.view(service)?.creationTimestampMs ?? 0) < since;
     return isOlder && endpoints.length > 0 && endpoints.every(({ nodeName }) => nodeName === node);
   });
+}
+
+/** The time in which each ingress may have sent requests to the Pods of a node that died while no controller was observing. */
+export function unseenIngressOutages(
+  state: ClusterState,
+  { node, startedAt, endedAt }: NodeFaults["unreachableSpans"][number],
+  now: WallMs,
+): Outage[] {
+  const ingresses = [...state.groups.services()].filter(
+    (service) =>
+      isIngressService(state, service) &&
+      (state.allocations.view(service)?.creationTimestampMs ?? 0) < startedAt,
+  );
+  const seconds = ingresses.length > 0 ? unseenLossSeconds(state, node) : 0;
+  if (seconds === 0) return [];
+  const lossEndedAt = Math.min(endedAt, startedAt + seconds * 1_000);
+  const times = {
+    startedAt,
+    startWithinMs: heartbeatMs,
+    endedAt: Math.min(now, lossEndedAt),
+    isOpen: lossEndedAt > now || undefined,
+  };
+  const cause = { code: "ingress.dead-backends", about: `Node/${node}`, node };
+  return ingresses.map((service) => ({ service, isPartial: true, ...times, ...cause }));
 }
 
 /** One outage for each Service whose traffic entered through the faulty node. A node whose speaker alone was gone still delivers. */

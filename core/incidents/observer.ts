@@ -10,7 +10,7 @@ import { type Harm, presumedServices, serviceVerdicts, unreadNodes } from "#core
 import type { WallMs } from "#core/time/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
 import { deliveryFaults } from "./delivery_faults.ts";
-import { failoverOutages, heartbeatMs, servicesOnlyOn } from "./fault_outages.ts";
+import { failoverOutages, heartbeatMs, servicesOnlyOn, unseenIngressOutages } from "./fault_outages.ts";
 import { checkedWithinMs, FirstAnswers, newServiceMs } from "./first_answers.ts";
 import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withEarlierMoves } from "./node_faults.ts";
 import { causeOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
@@ -28,7 +28,7 @@ import {
   placeOf,
   trimmed,
 } from "./record.ts";
-import type { Span } from "./spans.ts";
+import { covers, type Span } from "./spans.ts";
 
 /** How often to call `observe` while nothing changes. A process that has missed two calls was paused, and has observed nothing. */
 export const observeEveryMs = 5_000;
@@ -156,9 +156,12 @@ export class Observer {
         ...replaced,
         ...this.#endOutages(state, verdicts, now),
         ...changedFaults.flatMap((fault) => failoverOutages(state, fault, now)),
-        ...newIn(unreachableSpans, before.unreachableSpans).flatMap((span) =>
-          this.#outagesOfPodsOn(state, span, now),
-        ),
+        ...newIn(unreachableSpans, before.unreachableSpans).flatMap((span) => [
+          ...this.#outagesOfPodsOn(state, span, now),
+          ...(this.#wasObserved(span) || now - span.endedAt > recentMs
+            ? []
+            : unseenIngressOutages(state, span, now)),
+        ]),
       ],
       unknownUntil: adopted,
       planned: [...this.#phases.takeEnded(), ...this.#drains.takeEnded()],
@@ -336,6 +339,13 @@ export class Observer {
     return status === "unannounced" && now - since < recentMs
       ? Math.max(this.#observesFrom, this.#unsureAt, since)
       : now;
+  }
+
+  /** Whether a controller has outlived the start of this span for long enough to record its outages. */
+  #wasObserved({ startedAt }: Span): boolean {
+    return this.record.observed.some(
+      (span) => covers(span, startedAt) && covers(span, startedAt + unnoticedMs),
+    );
   }
 
   /**

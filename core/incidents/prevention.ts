@@ -10,6 +10,7 @@ const causesByCode: Readonly<Record<string, ForecastCause>> = {
   "pods.all-on-dead-node": "only-pods",
   "announce.no-endpoints": "only-pods",
   "pods.on-dead-node": "dead-pods",
+  "ingress.dead-backends": "dead-backends",
   "bgp.held-routes": "no-bfd",
   "bgp.cut-off-routes": "no-bfd",
 };

@@ -120,6 +120,10 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "some requests went to Pods on an unreachable node",
     ko: "일부 요청이 연결되지 않는 노드의 파드로 갔기 때문입니다",
   },
+  "ingress.dead-backends": {
+    en: "Pods on an unreachable node were not avoided",
+    ko: "연결되지 않는 노드의 파드를 피하지 못했기 때문입니다",
+  },
   "pods.all-on-dead-node": podsWereOnDeadNode,
   "connections.rules-fail": {
     en: "a node could not install its nftables rules",

@@ -25,6 +25,7 @@ export const problemKinds = [
   "routes-not-installed",
   "routes-not-used",
   "dead-pods",
+  "dead-backends",
   "shared-mac",
   "port-unserved",
   "stuck-in-deletion",
@@ -63,7 +64,7 @@ export type ProblemEffect =
   | "partial"
   /** A share of their requests fails. They count as reachable. */
   | "some-requests"
-  /** Requests from some networks may be lost. We do not know where the clients are, so they count as reachable. */
+  /** Some requests may be lost. We know neither where the clients are nor what they ask for, so they count as reachable. */
   | "some-clients";
 
 /** With these effects, a Service is reachable but does not count as answering. */

@@ -4,12 +4,14 @@
  */
 import {
   type ClusterState,
-  canBeSteered,
+  canBeSteeredInside,
   computed,
   isDead,
   type OfState,
   type ServiceRecord,
   type SpeakerState,
+  type SteeringStart,
+  steeringOutside,
 } from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -41,10 +43,26 @@ export function avoidsDeadNodes({ netAdmin, safeMode }: SpeakerState): boolean {
   return isOn && !safeMode && (problem ?? ebpfProxy ?? deadPodsError) === undefined;
 }
 
-/** Whether speakers that avoid dead nodes do so for this Service. They leave some Services to kube-proxy. */
-export function isSteered({ allocations }: ClusterState, service: string): boolean {
+/** Whether all speakers avoid a dead node's Pods for the Service's cluster IPs, and for an ingress's connections to those Pods. */
+export function isAvoidedInside(state: ClusterState, { key, address, endpoints }: ServiceRecord): boolean {
+  const view = state.allocations.view(key);
+  if (!view || !doAllAvoidInside(state) || !canBeSteeredInside(view)) return false;
+  return !endpoints.some(({ nodeName = "" }) =>
+    state.nodes.get(nodeName)?.internalIPs.some((own) => own === address),
+  );
+}
+
+export const doAllAvoidInside: OfState<boolean> = computed(({ speakers }) => {
+  const reports = speakers.announcers.states();
+  return (
+    reports.length > 0 && reports.every((each) => avoidsDeadNodes(each) && each.netAdmin?.avoidsInsideCluster)
+  );
+});
+
+/** From when speakers that avoid dead nodes do so for the Service's announced addresses. */
+export function steeringOf({ allocations }: ClusterState, service: string): SteeringStart {
   const view = allocations.view(service);
-  return view !== undefined && canBeSteered(view);
+  return view ? steeringOutside(view) : "never";
 }
 
 /** The ready Pods of a Service, some of which are on dead nodes. */
@@ -52,7 +70,7 @@ interface Pods {
   readonly all: readonly EndpointView[];
   readonly deadNodes: readonly string[];
   readonly areAllDead: boolean;
-  readonly canBeAvoided: boolean;
+  readonly steering: SteeringStart;
 }
 
 /** After a predicted failure the Pods are those of the real state: Kubernetes has not removed them yet. */
@@ -71,7 +89,7 @@ function podsOf(state: ClusterState, service: string): Pods | undefined {
     all,
     deadNodes: [...new Set(dead)],
     areAllDead: dead.length === all.length,
-    canBeAvoided: isSteered(state, service),
+    steering: steeringOf(state, service),
   };
 }
 
@@ -132,17 +150,25 @@ function pathsOf(state: ClusterState, service: string): { node: string; weight: 
 }
 
 /** The part of the requests at that node that goes to dead Pods. Each speaker acts on its own evidence. */
-function lostAt(state: ClusterState, node: string, { all, deadNodes, canBeAvoided }: Pods): number {
-  const { speakers, failedNodes } = state;
-  const report = speakers.announcers.stateOf(node);
-  const isAvoided = (dead: string): boolean =>
-    canBeAvoided &&
-    report !== undefined &&
-    avoidsDeadNodes(report) &&
-    (failedNodes.has(dead) || report.members.some((member) => member.node === dead && member.isNodeDead));
-  const unavoided = deadNodes.filter((dead) => !isAvoided(dead));
+function lostAt(state: ClusterState, node: string, { all, deadNodes, steering }: Pods): number {
+  const report = state.speakers.announcers.stateOf(node);
+  const unavoided = deadNodes.filter((dead) => !report || !isAvoidedBy(state, report, dead, steering));
   const chosen = chosenPods(state, node, all);
   return chosen.filter((each) => unavoided.includes(each)).length / chosen.length;
+}
+
+function isAvoidedBy(
+  state: ClusterState,
+  report: SpeakerState,
+  dead: string,
+  steering: SteeringStart,
+): boolean {
+  if (steering === "never" || !avoidsDeadNodes(report)) return false;
+  if (state.failedNodes.has(dead)) return steering === "at-once";
+  const { members, netAdmin, clockOffsetMs = 0 } = report;
+  const member = members.find(({ node, isNodeDead }) => node === dead && isNodeDead);
+  if (!member) return false;
+  return steering === "at-once" || state.isPast(member.since + clockOffsetMs + (netAdmin?.resetDelayMs ?? 0));
 }
 
 function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {

@@ -54,17 +54,19 @@ test.each([
   expect(ofPods(cluster)).toHaveLength(code === "pods.avoided" ? 0 : 1);
 });
 
-test("a Service with session affinity loses requests although the speakers avoid the node", () => {
+test("a Service with session affinity loses requests until the reset delay is over", () => {
   const cluster = afterDeath(
     [
       ["web", nodes],
       ["sticky", nodes, { hasSessionAffinity: true }],
     ],
-    { netAdmin: avoiding },
+    { netAdmin: { ...avoiding, resetDelayMs: 12_000 } },
   );
   expect(stepsOf(cluster, "web")).toMatchObject([{ code: "pods.avoided" }]);
   expect(stepsOf(cluster, "sticky")).toMatchObject([{ code: "pods.on-dead-node", params: { percent: 33 } }]);
   expect(ofPods(cluster)).toMatchObject([{ effect: { losing: 1 } }]);
+  expect(stepsOf(cluster.pass(3_000), "sticky")).toMatchObject([{ code: "pods.avoided" }]);
+  expect(ofPods(cluster)).toEqual([]);
 });
 
 test.each([

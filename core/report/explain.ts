@@ -19,6 +19,7 @@ import {
   whyProbing,
 } from "./expected.ts";
 import { lintFindings } from "./findings.ts";
+import { deadBackends, isIngressService } from "./ingress_backends.ts";
 import { clusterOf } from "./nodes.ts";
 import { unservedPorts } from "./problems/of_ports.ts";
 import { stuckDeletions } from "./problems/of_services.ts";
@@ -45,6 +46,7 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
     returnSteps,
     missingSteps,
     deadPodSteps,
+    backendSteps,
     portSteps,
     deletionSteps,
     deliverySteps,
@@ -109,6 +111,11 @@ function deadPodSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   const why =
     loss.percent > 0 ? whyLost([loss]) : reason("pods.avoided", { nodes: namedNodes(loss.deadNodes) });
   return [step("service", service, "noted", why)];
+}
+
+function backendSteps(state: ClusterState, { service }: Decision): TraceStep[] {
+  const why = isIngressService(state, service) ? deadBackends(state)?.why : undefined;
+  return why ? [step("service", service, "noted", why)] : [];
 }
 
 function portSteps(state: ClusterState, { service }: Decision): TraceStep[] {

@@ -5,7 +5,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
 import { isReachable } from "./problems/reach.ts";
-import { healthOf, isLosing, shownPhase } from "./service_verdicts.ts";
+import { healthOf, requestLoss, shownPhase } from "./service_verdicts.ts";
 
 /** The nodes that announce a Service. */
 export interface Announcers {
@@ -60,8 +60,7 @@ export const mapServices: OfState<Rows<MapService>> = byService((state, { key, s
 function stateOf(state: ClusterState, service: string, isPartial: boolean): Thing["state"] {
   const health = healthOf(state, service);
   if (!health) return "waiting";
-  if (isLosing(state, service)) return "losing";
-  return isPartial && health !== "down" ? "partial" : states[health];
+  return requestLoss(state, service) ?? (isPartial && health !== "down" ? "partial" : states[health]);
 }
 
 /** The last one of each Service. */

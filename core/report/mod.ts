@@ -40,6 +40,8 @@ export {
   speakerIssues,
 } from "./findings.ts";
 export { forecastOf, isStillExposed, servicesOnOneNode } from "./forecast/forecast.ts";
+export { unseenLossSeconds } from "./forecast/ingress_risks.ts";
+export { isIngressService } from "./ingress_backends.ts";
 export { layer2Page } from "./layer2.ts";
 export { type LossyCard, lossyCards } from "./lossy_cards.ts";
 export { selectorText, servicesWithoutEndpoints } from "./missing_pods.ts";

@@ -17,6 +17,8 @@ export function overview(state: ClusterState): Overview {
   const verdicts = serviceVerdicts(state);
   const starting = verdicts.count("starting");
   const paused = verdicts.count("paused");
+  const mayLose = verdicts.count("may-lose");
+  const losing = verdicts.count("losing") + mayLose;
   return {
     problems: problems(state),
     attention: attention(state),
@@ -31,10 +33,11 @@ export function overview(state: ClusterState): Overview {
       total: assigned + pending.size,
       assigned,
       pending: pending.size,
-      reachable: verdicts.count("answers") + verdicts.count("announced") + verdicts.count("losing"),
+      reachable: verdicts.count("answers") + verdicts.count("announced") + losing,
       starting: starting || undefined,
       paused: paused || undefined,
-      losing: verdicts.count("losing") || undefined,
+      losing: losing || undefined,
+      mayLose: mayLose || undefined,
       answering: verdicts.count("answers"),
     },
     issues: issuesOf(state),

@@ -19,8 +19,8 @@ export function servicePlaces(state: ClusterState): ServicePlace[] | undefined {
   if (state.allocations.phase !== "allocating" || !hasAskedAll) return undefined;
   const rates = isTrafficCounted(state) ? addressRates(state) : undefined;
   return allServiceRows(state).map((row) => {
-    const { namespace, name, addresses, pool, announcers, health, phase, isLosing } = row;
+    const { namespace, name, addresses, pool, announcers, health, phase, isLosing, mayLose } = row;
     const bitsPerSecond = rates && addresses.reduce((sum, address) => sum + (rates.get(address) ?? 0), 0);
-    return { namespace, name, addresses, pool, announcers, health, phase, isLosing, bitsPerSecond };
+    return { namespace, name, addresses, pool, announcers, health, phase, isLosing, mayLose, bitsPerSecond };
   });
 }

@@ -44,7 +44,7 @@ const beingChecked: ServiceVerdict = { health: "announced", isBeingChecked: true
 /** A refusal counts as a failure only after it has lasted. */
 const pendingChecks: ReadonlySet<string> = new Set(["proof.waiting", "delivery.refused"]);
 
-/** The verdict about each Service. The table counts its rows by phase, as "losing", or else by health. */
+/** The verdict about each Service. The table counts its rows by phase, by the kind of their loss, or else by health. */
 export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<ServiceVerdict>(
   (state, record) => {
     const { key, status } = record;
@@ -61,16 +61,24 @@ export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<
     if (phase) return { health, phase };
     return isBeingChecked ? beingChecked : harmless[health];
   },
-  (verdict) => verdict.phase ?? (losesRequests(verdict) ? "losing" : verdict.health),
+  (verdict) => verdict.phase ?? lossIn(verdict) ?? verdict.health,
 );
 
-function losesRequests({ health, harm }: ServiceVerdict): boolean {
-  return health === "announced" && harm?.isPartial === true;
+/** "may-lose" means that the loss depends on where the clients are, or on what they ask for. */
+export type RequestLoss = "losing" | "may-lose";
+
+function lossIn({ health, harm }: ServiceVerdict): RequestLoss | undefined {
+  if (health !== "announced" || !harm?.isPartial) return undefined;
+  return isUncertain(harm) ? "may-lose" : "losing";
 }
 
-/** Whether the Service is reachable, but a problem makes a share of its requests fail. */
-export function isLosing(state: ClusterState, service: string): boolean {
-  return !state.basis && losesRequests(serviceVerdicts(state).get(service) ?? {});
+function isUncertain({ effect }: Harm): boolean {
+  return problemTable[effect].effect === "some-clients";
+}
+
+/** The result is set if the Service is reachable, but a problem makes a share of its requests fail, or may do so. */
+export function requestLoss(state: ClusterState, service: string): RequestLoss | undefined {
+  return state.basis ? undefined : lossIn(serviceVerdicts(state).get(service) ?? {});
 }
 
 export function healthOf(state: ClusterState, service: string): Health | undefined {
@@ -98,8 +106,10 @@ const harms = computedTable((state) => {
         effect: problem.code,
         cause: { code, subject: isOwn ? { kind: "Service", name: "" } : subject, causes },
       };
-      for (const service of problem.services ?? [])
-        if (!harm.isPartial || !found.has(service)) found.set(service, harm);
+      for (const service of problem.services ?? []) {
+        const known = found.get(service);
+        if (!known || !harm.isPartial || (isUncertain(known) && !isUncertain(harm))) found.set(service, harm);
+      }
     }
   return found;
 });

@@ -23,7 +23,7 @@ import { helmValuesFor } from "./problems/helm_values.ts";
 import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import { proofsOf, triesOf, whyUnchecked } from "./proofs.ts";
 import { searchedText } from "./searched_text.ts";
-import { healthOf, isLosing, shownPhase } from "./service_verdicts.ts";
+import { healthOf, requestLoss, shownPhase } from "./service_verdicts.ts";
 import type {
   ServiceCounts,
   ServiceDetail,
@@ -55,7 +55,7 @@ export function servicePage(
   );
   const assigned = found.filter(({ status }) => status !== "pending");
   const { losing } = Object.groupBy(byHealth.announced ?? [], ({ key }) =>
-    isLosing(state, key) ? "losing" : "other",
+    requestLoss(state, key) ? "losing" : "other",
   );
   const lists = { ...byHealth, ...byStatus, all: found, assigned, unchecked: byHealth.announced, losing };
   const countOf = (filter: ServiceQuery["state"]): number | undefined =>
@@ -155,6 +155,7 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
   const missing = missingOf(state, service);
   const refusals = isWaiting ? poolRefusals(decision.trace) : [];
   const health = healthOf(state, service);
+  const loss = requestLoss(state, service);
   return {
     namespace: view.namespace,
     name: view.name,
@@ -170,7 +171,8 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
     isReachable: isReachable(state, service),
     health,
     phase: shownPhase(state, service),
-    isLosing: isLosing(state, service) || undefined,
+    isLosing: loss && true,
+    mayLose: loss === "may-lose" || undefined,
     proofs: health === "answers" ? proofsOf(state, service) : undefined,
     unchecked: health === "announced" ? whyUnchecked(state, service) : undefined,
     problem: shownProblem(state, record),

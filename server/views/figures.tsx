@@ -32,7 +32,7 @@ function Figure({ tone, text, href, children }: { tone: Tone; text: string; href
 
 /** A Service that cannot be checked is no fault, so the statement counts the answering ones only if that is all of them. */
 function ServiceFigure({ services }: Overview) {
-  const { total, reachable, answering, pending, losing = 0 } = services;
+  const { total, reachable, answering, pending, losing = 0, mayLose = 0 } = services;
   const down = downCount(services);
   const link = (state: ServiceQuery["state"], text: string) => <a href={servicesPath({ state })}>{text}</a>;
   const unchecked = reachable - answering - losing;
@@ -45,7 +45,8 @@ function ServiceFigure({ services }: Overview) {
       text={down > 0 ? t("figures.down", { count: down, total }) : calmText}
       href={servicesPath({ state: down > 0 ? "down" : "all" })}
     >
-      {losing > 0 && link("losing", t("figures.losing", { count: losing }))}
+      {losing > mayLose && link("losing", t("figures.losing", { count: losing - mayLose }))}
+      {mayLose > 0 && link("losing", t("figures.may-lose", { count: mayLose }))}
       {pending > 0 && link("pending", t("figures.pending", { count: pending }))}
       {answering > 0 && !isAllWell && link("answers", t("figures.answering", { count: answering }))}
       {unchecked > 0 && link("unchecked", t("figures.unchecked", { count: unchecked }))}

@@ -437,6 +437,29 @@ describe("the exit code of status in a cluster without a fault", () => {
 
   test("0 if the leader reports on every speaker", () => expectStatus(0, calm));
 
+  test("1 if the leader's Pod was set NotReady, although its Lease has not expired yet", async () => {
+    const target = { name: "controller-1", namespace: ownNamespace };
+    const container = {
+      name: "controller",
+      image: "controller",
+      env: [{ name: "METALLB_DEPLOYMENT", value: "controller" }],
+    };
+    const spec = { nodeName: "node1", containers: [container] };
+    await cluster.client.create(resources.pods, { apiVersion: "v1", kind: "Pod", metadata: target, spec });
+    onTestFinished(discardCluster);
+    const setReady = (status: string) =>
+      cluster.client.patch(resources.pods, { ...target, subresource: "status" }, "merge", {
+        status: {
+          conditions: [{ type: "Ready", status }],
+          containerStatuses: [{ name: "controller", ready: true, state: { running: {} } }],
+        },
+      });
+    await setReady("True");
+    await expectStatus(0, calm);
+    await Promise.all([setReady("False"), renew("controller-1")]);
+    await expectStatus(1, "no controller reports on the speakers of node1, node2.");
+  });
+
   test("1 if the leader publishes no reports, also with --json", async () => {
     await annotate(null);
     await expectStatus(1, "no controller reports on the speakers of node1, node2.");

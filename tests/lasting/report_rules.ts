@@ -139,7 +139,10 @@ function spanOf(
 
 /** Whether the client has failed during the outage, and in every 30 s of it. An outage that "may have" hit some clients need not concern it. */
 function isNoticed(outage: OutageRow, lost: readonly number[]): boolean {
-  if (outage.isPartial && /^(network\.(no-gateway|shared-fault)|failover\.unconfirmed)$/.test(outage.code))
+  if (
+    outage.isPartial &&
+    /^(network\.(no-gateway|shared-fault)|failover\.unconfirmed|ingress\.dead-backends)$/.test(outage.code)
+  )
     return true;
   const { from, to } = spanOf(outage, -1);
   const edges = [from, ...lost.filter((at) => at > from && at < to), to];

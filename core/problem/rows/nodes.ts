@@ -15,6 +15,11 @@ const rulesFinding = { ...reportedFinding, kind: "nftables", effect: "none" } as
 const sizeFinding = { ...reportedFinding, kind: "size-limit", effect: "none" } as const;
 const deadPods = { ...reportedFault, kind: "dead-pods", severity: "critical" } as const;
 
+const endDeadPods = {
+  en: `${outOfService.en}. The manual says which settings and Services avoid such Pods (docs/dead_nodes.md)`,
+  ko: `${outOfService.ko}. 어떤 설정과 서비스가 이런 파드를 피하는지는 매뉴얼에 있습니다(docs/ko/dead_nodes.md)`,
+};
+
 const secretFault = {
   ...reportedFault,
   kind: "memberlist-secret",
@@ -252,10 +257,7 @@ export const nodeRows = {
       en: "up to {percent}% of new connections fail because {nodes} is unreachable. Its Pods are still listed as ready, and get requests through {by}",
       ko: "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready 상태로 남아 있고, {by} 노드가 그 파드로 요청을 보냅니다",
     },
-    remedy: {
-      en: `${outOfService.en}. The manual says which settings and Services avoid such Pods (docs/dead_nodes.md)`,
-      ko: `${outOfService.ko}. 어떤 설정과 서비스가 이런 파드를 피하는지는 매뉴얼에 있습니다(docs/ko/dead_nodes.md)`,
-    },
+    remedy: endDeadPods,
   },
   "pods.all-on-dead-node": {
     ...deadPods,
@@ -265,6 +267,17 @@ export const nodeRows = {
       ko: "준비된 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다",
     },
     remedy: replacePods,
+  },
+  "ingress.dead-backends": {
+    ...reportedFault,
+    kind: "dead-backends",
+    severity: "warning",
+    effect: "some-clients",
+    text: {
+      en: "{nodes} is unreachable, but its Pods of {service} are still listed as ready. If they are behind the ingress, it sends requests to them",
+      ko: "{nodes} 노드가 전혀 응답하지 않는데 그곳에 있는 {service} 서비스의 파드는 아직 Ready 상태입니다. 이 파드가 인그레스 뒤에 있다면 인그레스가 그 파드로 요청을 보냅니다",
+    },
+    remedy: endDeadPods,
   },
   "service.port-limit": {
     ...sizeFinding,

@@ -45,6 +45,8 @@ export const announcementsTexts = {
     "the Service does not answer the delivery check through node {node}; other nodes come first",
   "pods.avoided":
     "{nodes} is unreachable, and its Pods are still listed as ready. New connections avoid them, and go to the other Pods",
+  "ingress.unknown-backends":
+    "{nodes} is unreachable, and Pods behind the ingress may still be listed as ready there. In a cluster with so many Services, their endpoints are not watched",
   "delivery.unchecked":
     'SYNs from the nodes to {address}, port {port}, get no answer through {nodes}. A policy may admit only clients. The annotation metallb.io/delivery-check: "false" ends the tries',
   "proof.dead-pods":
@@ -75,7 +77,7 @@ export const announcementsTexts = {
   "proof.rejected":
     "SYNs to {address}, port {port}, are refused with a reset through {nodes}. A policy may reject only the nodes, or clients may use another port. Otherwise check the targetPort",
   "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
-  "proof.losing": "the last SYN was answered, but a share of the requests fails",
+  "proof.losing": "the last SYN was answered, but other requests may fail",
   "proof.resolved": "another node asked for {address} by ARP or NDP, and {node} answered",
   "pods.marked":
     "{controller} set this Pod NotReady, because no other node can reach {node}, where it runs. The Pod's readiness is restored when the node is back",

@@ -3,6 +3,7 @@
 import { byService, type ClusterState, computed, dnsServices, isSafeMode } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { namespaceOf } from "#core/delivery/mod.ts";
+import { isIngressService } from "../ingress_backends.ts";
 import { offNodes } from "../off_nodes.ts";
 import { grouped } from "../problems/detected.ts";
 import { isReachable } from "../problems/reach.ts";
@@ -15,6 +16,7 @@ import {
   type NodeForecast,
 } from "../shapes/forecast.ts";
 import { refusingSpeakers } from "../unread_speakers.ts";
+import { backendRisks } from "./ingress_risks.ts";
 import { isRemedyInUse } from "./remedies_in_use.ts";
 import { clusterRisks, hostsOf, podRisks, type Risk, serviceRisks } from "./risks.ts";
 import { secondPodCommand } from "./second_pod.ts";
@@ -52,9 +54,12 @@ function longestFirst(a: Risk | FailureCost, b: Risk | FailureCost): number {
 }
 
 /** A Service that is down has nothing to lose. */
-const exposures = byService((state, record) =>
-  isReachable(state, record.key) ? exposureOf(state, record.key, serviceRisks(state, record)) : undefined,
-);
+const exposures = byService((state, record) => {
+  const { key } = record;
+  if (!isReachable(state, key)) return undefined;
+  const ofBackends = isIngressService(state, key) ? backendRisks(state) : [];
+  return exposureOf(state, key, [...serviceRisks(state, record), ...ofBackends]);
+});
 
 const dnsExposures = computed((state) =>
   dnsServices.flatMap((service) => {

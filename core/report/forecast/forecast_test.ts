@@ -6,7 +6,8 @@ import { overview } from "../overview.ts";
 import { forecastOf } from "./forecast.ts";
 
 const pool = configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.9"] });
-const profile = { netAdmin: { keepConnectionsMs: 1, avoidsDeadNodes: true } };
+const profile = { netAdmin: { keepConnectionsMs: 1, resetDelayMs: 5_000, avoidsDeadNodes: true } };
+const avoidingInside = { netAdmin: { ...profile.netAdmin, avoidsInsideCluster: true } };
 const apiOn = (...addresses: string[]) => ({ type: "apiServers", addresses });
 const marks = [{ type: "settingNotReady" }, { type: "controllers", nodes: ["b", "c"] }];
 const local = { externalTrafficPolicy: "Local" };
@@ -84,7 +85,7 @@ test.each([
   ["no Pod and no address", { pods: "ac" }, "failover 1", ""],
   ["the default rights", { report: {} }, "failover 1", "dead-pods 55"],
   ["the same with Local", { report: {}, pods: "ab", service: local }, "failover 1", ""],
-  ["session affinity", { service: { hasSessionAffinity: true } }, "failover 1", "dead-pods 55"],
+  ["session affinity", { service: { hasSessionAffinity: true } }, "failover 1", "failover 6"],
   ["session affinity and marks", { service: { hasSessionAffinity: true }, events: marks }, "failover 1", "failover 3"],
   ["marks", { report: {}, events: marks }, "failover 1", "failover 3"],
   ["safe mode", { report: { ...profile, safeMode: [] }, events: marks }, "failover 1", "dead-pods 55"],
@@ -103,6 +104,7 @@ test.each([
   ["two K3s servers with etcd", { labels: { ...k3s, "node-role.kubernetes.io/etcd": "true" }, events: [apiOn("a", "b")] }, "one-of-two ∞, failover 1", "one-of-two ∞, failover 1"],
   ["two K3s servers with an external database", { labels: k3s, events: [...marks, apiOn("a", "b")] }, "api-server 30, failover 1", "api-server 30, failover 1"],
   ["three", { events: [...marks, apiOn("a", "b", "c")] }, "api-server 30, failover 1", "api-server 30, failover 1"],
+  ["three, with speakers that avoid dead Pods inside the cluster", { report: avoidingInside, events: [...marks, apiOn("a", "b", "c")] }, "failover 1", "failover 1"],
 ])("%s", (_, setup, ofA, ofB) => {
   expect(forecastOf(clusterWith(setup).state).nodes.slice(0, 2).map(brief)).toEqual([ofA, ofB]);
 });
@@ -256,3 +258,17 @@ test.each([
   expect(causes(cluster)).toContain("dead-pods");
   expect(advised(cluster)).toEqual(expected);
 });
+
+test.each([
+  [profile, undefined, "DNS dead-pods ∞, only-api-server ∞, failover 1"],
+  [avoidingInside, true, "only-api-server ∞, failover 1, DNS failover 1"],
+])(
+  "the death of the only server costs the cluster's DNS its Pods only if they are not avoided",
+  (report, avoids, costs) => {
+    const cluster = clusterWith({ report, events: [apiOn("b")] });
+    cluster.service("kube-dns", { namespace: "kube-system", type: "ClusterIP" }, [..."bc"]);
+    const [, row] = forecastOf(cluster.state).nodes;
+    expect(brief(row)).toBe(costs);
+    expect(row.costs.find(({ cause }) => cause === "only-api-server").avoidsDeadPods).toBe(avoids);
+  },
+);

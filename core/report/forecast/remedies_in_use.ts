@@ -31,6 +31,7 @@ const clusterRemedies: OfState<Partial<Record<ForecastCause, boolean>>> = comput
   return {
     "takeover-waits": hasNetAdmin,
     "dead-pods": handlesDeadPods,
+    "dead-backends": handlesDeadPods,
     "no-bfd": state.config.peers.every(({ bfdProfile }) => bfdProfile),
     "only-controller": new Set([...nodes, ...unready]).size > 1,
     "one-of-two": hasThreeServers,

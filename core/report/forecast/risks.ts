@@ -16,7 +16,7 @@ import { isSentTo } from "#core/config/mod.ts";
 import { wouldExceedSafetyLimit } from "#core/pod_readiness/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
 import { chosenPods } from "../chosen_pods.ts";
-import { absentNodes, avoidsDeadNodes, isSteered } from "../dead_pods.ts";
+import { absentNodes, avoidsDeadNodes, doAllAvoidInside, isAvoidedInside, steeringOf } from "../dead_pods.ts";
 import { announcedService } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
 import { grouped } from "../problems/detected.ts";
@@ -34,6 +34,7 @@ export interface Risk {
   readonly seconds: number;
   readonly isPartial?: true;
   readonly isRemedyInUse?: true;
+  readonly avoidsDeadPods?: true;
   readonly storage?: FailureCost["storage"];
   readonly excluded?: ExcludedNodes[];
 }
@@ -115,24 +116,22 @@ const coveredNodes = computed((state) => {
 const podOfStatefulSet = /-\d{1,4} /;
 
 /** The time until every proxy has stopped using the node's Pods. */
-function unreadySeconds(state: ClusterState, node: string, pods: readonly string[] = []): number {
+export function unreadySeconds(state: ClusterState, node: string, pods: readonly string[] = []): number {
   const { verdictSeconds } = hostsOf(state);
   const isMarked = coveredNodes(state).has(node) && !pods.some((names) => podOfStatefulSet.test(names));
-  const delay = controlPlaneSeconds(state, node);
-  return isMarked ? Math.max(delay, verdictSeconds + secondsUntil.marked) : delay + secondsUntil.notReady;
+  if (!isMarked) return givenUpSeconds(state, node);
+  return Math.max(controlPlaneSeconds(state, node), verdictSeconds + secondsUntil.marked);
+}
+
+/** The time until Kubernetes has set the node's Pods NotReady by itself. */
+export function givenUpSeconds(state: ClusterState, node: string): number {
+  return controlPlaneSeconds(state, node) + secondsUntil.notReady;
 }
 
 export function clusterRisks(state: ClusterState): Risk[] {
   const { apiServers, controllers } = hostsOf(state);
   return [
-    ...apiServers.map(
-      (node): Risk => ({
-        nodes: [node],
-        cause: apiServerCause(state, node),
-        seconds: unreadySeconds(state, node),
-        isPartial: true,
-      }),
-    ),
+    ...apiServers.flatMap((node) => apiServerRisk(state, node) ?? []),
     ...(controllers.length === 1 ? controllers : []).map(
       (node): Risk => ({
         nodes: [node],
@@ -145,20 +144,30 @@ export function clusterRisks(state: ClusterState): Risk[] {
   ];
 }
 
+/** While another API server takes over, only the calls to the node's Pods suffer. */
+function apiServerRisk(state: ClusterState, node: string): Risk | undefined {
+  const cause = apiServerCause(state, node);
+  const avoidsDeadPods = (doAllAvoidInside(state) && clusterOf(state).living.has(node)) || undefined;
+  if (avoidsDeadPods && cause === "api-server") return undefined;
+  return { nodes: [node], cause, seconds: unreadySeconds(state, node), isPartial: true, avoidsDeadPods };
+}
+
 /** `receivers`: the nodes that get its requests. Without them it is called by its cluster IP. */
 export function podRisks(state: ClusterState, record: ServiceRecord, receivers?: readonly string[]): Risk[] {
   const ready = record.endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);
   const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(absentNodes(state))];
   const isLocal = receivers && state.allocations.view(record.key)?.externalTrafficPolicy === "Local";
-  const isAvoided = receivers && isSteered(state, record.key) && areDeadPodsAvoided(state);
+  const delaySeconds = avoidanceSeconds(state, record, receivers === undefined);
   const hasHints = receivers && ready.some(({ hints }) => hints);
   return places.filter(Boolean).flatMap((node): Risk | [] => {
     if (places.length === 1) return onlyPodsRisk(state, record, node);
     if (isLocal)
       return receivers.includes(node) || !sharedService(state, record.key) ? [] : failover(state, node, true);
     if (hasHints && !receivers?.some((each) => chosenPods(state, each, ready).includes(node))) return [];
-    if (isAvoided && clusterOf(state).living.has(node)) return failover(state, node, true);
-    const seconds = unreadySeconds(state, node, record.pods);
+    const hasSpeaker = clusterOf(state).living.has(node);
+    if (hasSpeaker && delaySeconds === 0) return failover(state, node, true);
+    const avoidedSeconds = hasSpeaker ? hostsOf(state).verdictSeconds + delaySeconds : Infinity;
+    const seconds = Math.min(avoidedSeconds, unreadySeconds(state, node, record.pods));
     return {
       nodes: [node],
       cause: seconds < secondsUntil.nextManager ? "failover" : "dead-pods",
@@ -182,7 +191,19 @@ function onlyPodsRisk(state: ClusterState, { key, pods = [] }: ServiceRecord, no
   return { ...risk, seconds, storage: workload ? undefined : "unknown" };
 }
 
-const areDeadPodsAvoided = computed(({ speakers }) => speakers.announcers.states().every(avoidsDeadNodes));
+/** How long after their verdict the speakers avoid a dead node's Pods of this Service. It is Infinity if they never do. */
+function avoidanceSeconds(state: ClusterState, record: ServiceRecord, isInside: boolean): number {
+  if (isInside) return isAvoidedInside(state, record) ? 0 : Infinity;
+  const { areOn, resetDelaySeconds } = avoidingRules(state);
+  const delays = { "at-once": 0, "after-reset-delay": resetDelaySeconds, never: Infinity };
+  return areOn ? delays[steeringOf(state, record.key)] : Infinity;
+}
+
+const avoidingRules = computed(({ speakers }) => {
+  const reports = speakers.announcers.states();
+  const resetDelayMs = Math.max(0, ...reports.map(({ netAdmin }) => netAdmin?.resetDelayMs ?? 0));
+  return { areOn: reports.every(avoidsDeadNodes), resetDelaySeconds: Math.ceil(resetDelayMs / 1_000) };
+});
 
 function failover(state: ClusterState, node: string, isPartial?: true): Risk {
   const { verdictSeconds: seconds } = hostsOf(state);

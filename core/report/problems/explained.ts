@@ -10,6 +10,7 @@ import { grouped, inOrder, problemKey } from "./detected.ts";
 import { bugProblems } from "./of_bugs.ts";
 import { configurationDetectors } from "./of_configuration.ts";
 import { egressProblems } from "./of_egress.ts";
+import { ingressProblems } from "./of_ingresses.ts";
 import { filteringBridges, missingLinkLocal } from "./of_interfaces.ts";
 import { lossProblems } from "./of_lossy_cards.ts";
 import { networkProblems } from "./of_networks.ts";
@@ -30,6 +31,7 @@ const detectors: readonly Detector[] = [
   networkProblems,
   filteringBridges,
   missingLinkLocal,
+  ingressProblems,
   ...nodeDetectors,
   refusalProblems,
   ...peerDetectors,

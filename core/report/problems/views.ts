@@ -112,6 +112,7 @@ function effectOf(all: Explained): Problem["effect"] {
     partial: having("partial"),
     waiting: having("waiting"),
     losing: having(...partialEffects) || undefined,
+    mayLose: having(...partialEffects) - having("some-requests") || undefined,
     services: [...new Set(named)].slice(0, namedMax).sort(compareNames),
   };
 }

@@ -12,6 +12,7 @@ export const forecastCauseSchema = about(
     "no-bfd",
     "stale-routes",
     "dead-pods",
+    "dead-backends",
     "only-pods",
     "only-announcer",
     "only-controller",
@@ -48,6 +49,9 @@ const costSchema = v.object({
       flag,
     ),
   ),
+  avoidsDeadPods: v.optional(
+    about("For the loss of the API server: calls inside the cluster avoid the node's Pods meanwhile", flag),
+  ),
   isDns: v.optional(about("The Service is the cluster's DNS", flag)),
   isAccepted: v.optional(about("The Services have `metallb.io/accept-outage`", flag)),
   count: about("Of the Services. 0 for a cost of the whole cluster", count),
@@ -69,7 +73,7 @@ const nodeForecastSchema = v.object({
 export type NodeForecast = v.InferOutput<typeof nodeForecastSchema>;
 
 export const forecastSchema = about(
-  "What each node's failure would cost. Scheduling constraints, tolerations and the applications behind an ingress are not known",
+  "What each node's failure would cost. Scheduling constraints, tolerations, and which Services are behind an ingress are not known",
   v.object({
     isSingleNode: flag,
     isSafeMode: v.optional(about("Safe mode is on, so no setting shortens a failover", flag)),

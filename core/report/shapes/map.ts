@@ -8,6 +8,7 @@ export const boxStates = [
   "failing",
   "waiting",
   "losing",
+  "may-lose",
   "partial",
   "drained",
   "starting",

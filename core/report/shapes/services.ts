@@ -86,6 +86,9 @@ export const serviceSchema = v.object({
   isLosing: v.optional(
     about("It is `announced`, and a share of its requests fails because of `problem`", flag),
   ),
+  mayLose: v.optional(
+    about("With `isLosing`: it is not known whether that problem concerns any client", flag),
+  ),
   proofs: v.optional(about("While it answers: one for each address", v.array(proofSchema))),
   /** Why it is only announced. */
   unchecked: v.optional(reasonSchema),
@@ -117,6 +120,7 @@ export const servicePlaceSchema = v.object({
     "health",
     "phase",
     "isLosing",
+    "mayLose",
   ]).entries,
   /** The field is absent if no speaker counts traffic. */
   bitsPerSecond: v.optional(v.number()),

@@ -10,6 +10,7 @@ export const en = {
   "forecast.secondOfOne": "{services} recovers within a second",
   "forecast.down": "{services} is down {length}|{services} are down {length}",
   "forecast.partly": "{services} loses some requests {length}|{services} lose some requests {length}",
+  "forecast.mayLose": "{services} may lose requests {length}",
   "forecast.because": "{effect}: {cause}",
   "forecast.dns": "the cluster's DNS",
   "forecast.accepted": "{text} (accepted)",
@@ -22,12 +23,13 @@ export const en = {
   "forecast.withoutReports":
     "Some speakers' reports are missing, so their settings are not known. The outages may be shorter than shown here.",
   "forecast.unknown":
-    "A volume, a node selector or a toleration can keep a Pod on its node. Applications behind an ingress are not included.",
+    "A volume, a node selector or a toleration can keep a Pod on its node. An application behind an ingress is not included if all its Pods run on one node.",
   "forecast.remedies": "Remedies",
   "forecast.cause.takeover-waits": "the failover is delayed",
   "forecast.cause.no-bfd": "without BFD the router waits for the hold time",
   "forecast.cause.stale-routes": "its speaker restarts, so the router keeps its routes without a session",
   "forecast.cause.dead-pods": "kube-proxy goes on choosing the node's Pods",
+  "forecast.cause.dead-backends": "an ingress goes on choosing the node's Pods",
   "forecast.cause.only-pods": "all its Pods run there|all their Pods run there",
   "forecast.cause.only-announcer": "no other node may announce it|no other node may announce them",
   "forecast.cause.only-controller": "it has our only controller: new Services get no address {length}",
@@ -37,6 +39,10 @@ export const en = {
     "it has one of two API servers: unless their datastore is external, calls inside the cluster partly fail {length}",
   "forecast.cause.only-api-server":
     "it has the only API server: calls inside the cluster partly fail {length}",
+  "forecast.frozen":
+    "it has the only API server: no Pod is replaced, and new Services get no address {length}",
+  "forecast.frozenOfTwo":
+    "it has one of two API servers: unless their datastore is external, no Pod is replaced, and new Services get no address {length}",
   "forecast.remedy.takeover-waits":
     "The wait keeps connections through a short fault. With the recommended settings (profile=recommended), the speakers skip it wherever they can keep connections without it. That needs UDP 7947 between the nodes.",
   "forecast.remedy.no-bfd": "Give the BGPPeer a bfdProfile, and turn BFD on at the router.",
@@ -93,6 +99,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.secondOfOne": "{services}: 1초 안에 복구됩니다",
   "forecast.down": "{services}: {length} 중단됩니다",
   "forecast.partly": "{services}: {length} 일부 요청이 실패합니다",
+  "forecast.mayLose": "{services}: {length} 일부 요청이 실패할 수 있습니다",
   "forecast.because": "{effect}. 원인: {cause}",
   "forecast.dns": "클러스터 DNS",
   "forecast.accepted": "{text} (허용됨)",
@@ -105,12 +112,13 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.withoutReports":
     "일부 스피커의 보고가 없어 그 설정을 알 수 없습니다. 실제 중단 시간은 여기에 나온 것보다 짧을 수 있습니다.",
   "forecast.unknown":
-    "볼륨, 노드 셀렉터, 톨러레이션 때문에 파드가 노드를 떠나지 못할 수 있습니다. 인그레스 뒤의 애플리케이션은 포함하지 않습니다.",
+    "볼륨, 노드 셀렉터, 톨러레이션 때문에 파드가 노드를 떠나지 못할 수 있습니다. 파드가 모두 한 노드에 있는 인그레스 뒤의 애플리케이션은 포함하지 않습니다.",
   "forecast.remedies": "해결 방법",
   "forecast.cause.takeover-waits": "인계가 지연됩니다",
   "forecast.cause.no-bfd": "BFD가 없어 라우터가 홀드 타임까지 기다립니다",
   "forecast.cause.stale-routes": "스피커가 재시작 중이어서 라우터가 세션 없이 경로를 유지합니다",
   "forecast.cause.dead-pods": "kube-proxy가 그 노드의 파드를 계속 선택합니다",
+  "forecast.cause.dead-backends": "인그레스가 그 노드의 파드를 계속 선택합니다",
   "forecast.cause.only-pods": "파드가 모두 그 노드에 있습니다",
   "forecast.cause.only-announcer": "다른 노드는 주소를 광고할 수 없습니다",
   "forecast.cause.only-controller":
@@ -121,6 +129,10 @@ export const ko: Record<keyof typeof en, string> = {
     "API 서버 둘 중 하나가 있는 노드입니다. 외부 데이터스토어를 쓰지 않는다면 {length} 클러스터 내부 호출이 일부 실패합니다",
   "forecast.cause.only-api-server":
     "유일한 API 서버가 있는 노드입니다. {length} 클러스터 내부 호출이 일부 실패합니다",
+  "forecast.frozen":
+    "유일한 API 서버가 있는 노드입니다. {length} 파드가 교체되지 않고 새 서비스가 주소를 받지 못합니다",
+  "forecast.frozenOfTwo":
+    "API 서버 둘 중 하나가 있는 노드입니다. 외부 데이터스토어를 쓰지 않는다면 {length} 파드가 교체되지 않고 새 서비스가 주소를 받지 못합니다",
   "forecast.remedy.takeover-waits":
     "이 지연은 짧은 장애에서 연결을 지켜 줍니다. 권장 설정(profile=recommended)에서는 지연 없이도 연결을 유지할 수 있으면 스피커가 기다리지 않습니다. 노드 사이에 UDP 7947이 열려 있어야 합니다.",
   "forecast.remedy.no-bfd": "BGPPeer에 bfdProfile을 지정하고 라우터에서 BFD를 켜세요.",

@@ -41,7 +41,7 @@ export const en = {
     "{services} was down for {length} because {why}.|{services} were down for {length} because {why}.",
   "incident.partly":
     "{services} was partly down for {length} because {why}.|{services} were partly down for {length} because {why}.",
-  "incident.someClients": "{services} may have been down for some clients for {length} because {why}.",
+  "incident.someClients": "{services} may have lost requests for {length} because {why}.",
   "incident.unanswered":
     "{services} waited for its first answer for {length} because {why}.|{services} waited for their first answers for {length} because {why}.",
   "incident.addresses": "It was {names}.|They were {names}.",
@@ -118,7 +118,7 @@ export const ko: Record<keyof typeof en, string> = {
   "incident.movedIn": "주소 {count}개가 {length} 만에 이동했습니다.",
   "incident.down": "{services} {length} 동안 중단되었습니다. {why}.",
   "incident.partly": "{services} {length} 동안 일부 중단되었습니다. {why}.",
-  "incident.someClients": "{services} {length} 동안 일부 클라이언트에 응답하지 못했을 수 있습니다. {why}.",
+  "incident.someClients": "{services} {length} 동안 일부 요청에 응답하지 못했을 수 있습니다. {why}.",
   "incident.unanswered": "{services} {length} 동안 첫 응답을 하지 못했습니다. {why}.",
   "incident.addresses": "이동한 주소: {names}.",
   "incident.named": "{names} 서비스가",

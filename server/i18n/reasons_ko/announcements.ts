@@ -47,6 +47,8 @@ export const announcementsKo = {
     "{node} 노드를 거치면 이 서비스가 전달 점검에 응답하지 않습니다. 다른 노드가 우선합니다",
   "pods.avoided":
     "{nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready 상태로 남아 있습니다. 새 연결은 이 파드를 피해 다른 파드로 갑니다",
+  "ingress.unknown-backends":
+    "{nodes} 노드가 전혀 응답하지 않으며, 그곳에 있는 인그레스 뒤의 파드가 아직 Ready 상태일 수 있습니다. 서비스가 이렇게 많은 클러스터에서는 그 엔드포인트를 감시하지 않습니다",
   "delivery.unchecked":
     '노드에서 {address}의 {port} 포트로 보낸 SYN이 {nodes} 노드를 거쳐 응답을 받지 못합니다. 정책이 클라이언트만 허용하는 것일 수 있습니다. metallb.io/delivery-check: "false" 애너테이션을 붙이면 시도를 멈춥니다',
   "proof.dead-pods":
@@ -78,7 +80,7 @@ export const announcementsKo = {
   "proof.rejected":
     "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 리셋으로 거부됩니다. 정책이 노드만 거부하거나 클라이언트가 다른 포트를 쓸 수 있습니다. 그렇지 않다면 targetPort를 확인하세요",
   "proof.partly": "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN 중 일부에만 응답이 옵니다",
-  "proof.losing": "마지막 SYN에는 응답이 왔지만 요청 중 일부가 실패합니다",
+  "proof.losing": "마지막 SYN에는 응답이 왔지만 다른 요청은 실패할 수 있습니다",
   "proof.resolved": "다른 노드가 ARP 또는 NDP로 {address} 주소를 질의했고 {node} 노드가 응답했습니다",
   "pods.marked":
     "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 NotReady로 설정했습니다. 노드가 돌아오면 준비 상태가 복원됩니다",

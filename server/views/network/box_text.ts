@@ -1,7 +1,7 @@
 /** The words and the link of a box on the map. */
 
 import { splitServiceKey } from "#core/ipam/mod.ts";
-import type { MapBox, NetworkMap } from "#core/report/mod.ts";
+import type { MapBox, NetworkMap, ServiceQuery } from "#core/report/mod.ts";
 import type { Tone } from "../parts/inline.tsx";
 import { listPath, peerPath, servicePath, servicesPath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
@@ -20,6 +20,7 @@ const tones: Record<MapBox["state"], Tone> = {
   failing: "critical",
   waiting: "warning",
   losing: "warning",
+  "may-lose": "warning",
   partial: "warning",
   drained: "info",
   starting: "info",
@@ -44,7 +45,22 @@ type Texts = (
   map: NetworkMap,
 ) => { name: string; details: (string | false | undefined)[]; href: string };
 
-const faults = ["down", "waiting", "losing", "partial", "unchecked", "starting", "paused"] as const;
+const faults = [
+  "down",
+  "waiting",
+  "losing",
+  "may-lose",
+  "partial",
+  "unchecked",
+  "starting",
+  "paused",
+] as const;
+
+/** The filter of the list of Services that has those with this fault. */
+function filterOf(fault: (typeof faults)[number] | undefined): ServiceQuery["state"] | undefined {
+  if (fault === "waiting") return "pending";
+  return fault === "may-lose" ? "losing" : fault;
+}
 
 const texts: Record<MapBox["kind"], Texts> = {
   router: ({ is, name, count, state, address, amount = 0, amountDown = 0 }) => ({
@@ -89,7 +105,7 @@ const texts: Record<MapBox["kind"], Texts> = {
     return {
       name: fault === "waiting" ? t("network.noAddress") : pool,
       details: [fault ? t(`problems.${fault}`, { count }) : services],
-      href: servicesPath({ search: name && `pool:${name}`, state: fault === "waiting" ? "pending" : fault }),
+      href: servicesPath({ search: name && `pool:${name}`, state: filterOf(fault) }),
     };
   },
 };
