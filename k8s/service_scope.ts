@@ -11,7 +11,7 @@ import type { NodeView } from "#core/ipam/mod.ts";
 import type { Informer } from "./informer.ts";
 import type { EndpointSliceView, PodView } from "./views/mod.ts";
 
-/** docs/limits.md states these sizes. An endpoint counts once for each of its ports. */
+/** docs/dead_nodes.md states these sizes. An endpoint counts once for each of its ports. */
 const limits = { services: 500, endpoints: 2_000 } as const;
 /** An API server may advertise another address than its node's InternalIP. */
 const controlPlaneLabel = "node-role.kubernetes.io/control-plane";
