@@ -16,6 +16,9 @@ async function expectPassed(flags: string): Promise<void> {
 test("an address leaves a node whose second card has lost its VLAN", () =>
   expectPassed("--shape second-card --only no-vlan"));
 
+test("an ingress and cluster IPs avoid the Pods of the only server when it loses power", () =>
+  expectPassed("--shape one-server --only node-off"));
+
 test("a stream that fills a link moves only the quiet addresses", () =>
   expectPassed("--shape flat --load load --seed 9"));
 
@@ -39,6 +42,9 @@ if (isAll)
       "an address leaves a node whose second card has the fault %s",
       (fault) => expectPassed(`--shape second-card --only ${fault}`),
     );
+
+    test("an ingress and cluster IPs avoid the Pods of the server that led kube-controller-manager", () =>
+      expectPassed("--shape three-servers --only node-off"));
 
     test("a node whose first card has no carrier gives way on its second", () =>
       expectPassed("--shape second-card --only no-carrier --seed 2"));

@@ -71,12 +71,13 @@ export function livingPods<Pod>(
   address: string,
   port: number,
   listed: readonly Pod[],
+  protocol = "tcp",
 ): Pod[] | undefined {
   const lookUp = (set: string, key: string) =>
     host.tables.lookUp(`ip ${table}`, set, `${address} . ${key}`, host.tableTime)?.value;
-  const group = parseClassId(lookUp("groups", `tcp . ${port}`) ?? "0:0");
+  const group = parseClassId(lookUp("groups", `${protocol} . ${port}`) ?? "0:0");
   const slots = Array.from({ length: (group & 0xffff) + 1 }, (_, at) =>
-    lookUp("slots", `tcp . ${formatClassId(group - at)}`),
+    lookUp("slots", `${protocol} . ${formatClassId(group - at)}`),
   ).reverse();
   const working = slots.filter((pod) => !isAvoided(host, address, table, pod));
   const pods = working.flatMap((pod) => (pod && lookUp("pods", pod)) ?? []);

@@ -1,6 +1,6 @@
 /** Follows requests from a node to a Pod: through kube-proxy, or directly as an ingress sends them. The speaker's rules can change either choice. */
-import { backend, type InnerService } from "../../../lasting/workload.ts";
-import { livingPods } from "../invariants/requests.ts";
+import { backend, type InnerService, ingressApp } from "../../../lasting/workload.ts";
+import { livingPods, redirectedPods } from "../invariants/requests.ts";
 import type { Host } from "../os/lan.ts";
 import type { Endpoints } from "./endpoints.ts";
 import type { Node } from "./node.ts";
@@ -35,7 +35,10 @@ export class PodTraffic {
   fromIngress(ingress: Node): PodConnection | undefined {
     const chosen = this.#pick(this.endpoints.choicesAt(ingress.host, backend.app));
     if (!chosen) return undefined;
-    return this.toOneOf(ingress.host, [chosen], backend.app);
+    const source = this.endpoints.addressOf(ingressApp, ingress);
+    const destination = this.endpoints.addressOf(backend.app, chosen);
+    const redirected = redirectedPods(ingress.host, source, destination, backend.port, this.nodes);
+    return this.toOneOf(ingress.host, redirected ?? [chosen], backend.app);
   }
 
   toOneOf(from: Host, choices: readonly Node[], app: string): PodConnection | undefined {

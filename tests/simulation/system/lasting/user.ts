@@ -72,9 +72,10 @@ export class SimulatedUser implements User {
           serving: isReady,
           terminating: state === "terminating",
         },
-        targetRef: { kind: "Pod" },
+        targetRef: { kind: "Pod", namespace: "default" },
       }));
       await this.api.server.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", {
+        metadata: { labels: { "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io" } },
         endpoints,
         ports: [{ name: transport ? name : "http", port, protocol: transport ?? "TCP" }],
       });
