@@ -8,6 +8,7 @@ import { drainable, metallb } from "../cluster/harness/objects.ts";
 import { type NodeName, nodes } from "../cluster/harness/plan.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
+import { type ShapeName, shapes } from "../network/shapes.ts";
 import { callersOf, requests } from "./kubernetes/callers.ts";
 import { Installed } from "./kubernetes/installed.ts";
 import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
@@ -86,6 +87,11 @@ const options = new Command("bun run bench drill")
       .default(variants),
   )
   .option("--ingress", "also through Traefik, and to a cluster IP")
+  .addOption(
+    new Option("--shape <name>", "where the control plane runs")
+      .choices(["flat", "one-server", "three-servers"])
+      .default("flat"),
+  )
   .option("--keep-speakers", "do not replace our speakers after every two faults, so flap damping applies")
   .option("--runs <count>", "of each fault", runCount, 3)
   .parse()
@@ -94,13 +100,16 @@ const options = new Command("bun run bench drill")
     faults: string[];
     ours: string[];
     runs: number;
+    shape: ShapeName;
     ingress?: true;
     keepSpeakers?: true;
   }>();
 
 const own = await ownPrograms();
 const programs = [...options.ours.map((name) => own[name]), ...options.beside];
-const all = await Promise.all(programs.map((program) => Installed.start(program, objects, addresses)));
+const all = await Promise.all(
+  programs.map((program) => Installed.start(program, objects, addresses, { shape: shapes[options.shape] })),
+);
 const more = options.ingress ? throughIngress : [];
 if (options.ingress) await Promise.all(all.map(({ cluster }) => installIngress(cluster, ingress)));
 /** By fault, run and program. */

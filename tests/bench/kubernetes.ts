@@ -3,6 +3,7 @@
  * at the same time, so that all have the same machine. Only for new Services they take turns, which would otherwise fill two cores.
  */
 import { Command, InvalidArgumentError, Option } from "commander";
+import { shapes } from "../network/shapes.ts";
 import type { Usage } from "./cost/usage.ts";
 import { Installed, type Part, parts } from "./kubernetes/installed.ts";
 import { besideOption, ownPrograms } from "./kubernetes/programs.ts";
@@ -11,7 +12,7 @@ import { median, table } from "./measure.ts";
 const choices = ["rest", "creation", "others"];
 const variants = ["recommended", "default"];
 
-const { beside, only, ours, runs, settle, seconds, others, services, rate } = new Command(
+const { beside, only, ours, shape, runs, settle, seconds, others, services, rate } = new Command(
   "bun run bench kubernetes",
 )
   .addOption(besideOption)
@@ -20,6 +21,11 @@ const { beside, only, ours, runs, settle, seconds, others, services, rate } = ne
     new Option("--ours <names...>", "our installations")
       .choices([...variants, "no-delivery-check", "lean"])
       .default(variants),
+  )
+  .addOption(
+    new Option("--shape <name>", "where the control plane runs")
+      .choices(["flat", "one-server", "three-servers"])
+      .default("flat"),
   )
   .option("--runs <count>", "of each table", count, 3)
   .option("--settle <seconds>", "after the Pods have started", count, 45)
@@ -31,7 +37,9 @@ const { beside, only, ours, runs, settle, seconds, others, services, rate } = ne
   .opts();
 const own = await ownPrograms();
 const all = await Promise.all(
-  [...ours.map((name) => own[name]), ...beside].map((each) => Installed.start(each)),
+  [...ours.map((name) => own[name]), ...beside].map((each) =>
+    Installed.start(each, undefined, undefined, { shape: shapes[shape] }),
+  ),
 );
 const onAll = (work: (each: Installed) => Promise<unknown>) => Promise.all(all.map(work));
 const results = { rest: [], creation: [], others: [] };

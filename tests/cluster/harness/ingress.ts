@@ -51,7 +51,10 @@ ${ingressObjects("app")
               readinessProbe: { httpGet: { port: 80 }, periodSeconds: 2, failureThreshold: 100 }
   - apiVersion: v1
     kind: Service
-    metadata: { name: traefik, annotations: ${JSON.stringify(annotations).replace(ingressAddress, address)} }
+    metadata:
+      name: traefik
+      labels: { app.kubernetes.io/name: traefik }
+      annotations: ${JSON.stringify(annotations).replace(ingressAddress, address)}
     spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: traefik }, ports: [{ port: 80 }] }
   - apiVersion: v1
     kind: Service
