@@ -41,7 +41,7 @@ export type SpeakerEvent =
   | { type: "config"; config: Config }
   | { type: "safe-mode"; isOn: boolean }
   /** A Node has changed. An event without a `view` means that the object was deleted. */
-  | { type: "node"; name: string; view?: NodeView }
+  | { type: "node"; name: string; view?: NodeView; previous?: NodeView }
   | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }
   /** A Service that the speaker does not otherwise track has a cluster IP in this block of addresses. */
   | { type: "cluster-ip-block"; block: string }

@@ -46,7 +46,7 @@ export async function sendClusterEvents(
     }),
   );
   cluster.nodes.subscribe({
-    changed: (view) => send({ type: "node", name: view.name, view }),
+    changed: (view, previous) => send({ type: "node", name: view.name, view, previous }),
     removed: ({ name }) => send({ type: "node", name }),
   });
   cluster.safeMode.subscribe({

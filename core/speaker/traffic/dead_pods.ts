@@ -10,7 +10,7 @@
  */
 import { isEqual } from "#core/equal/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { deadNodeTimeoutMs, type SteadyMs } from "#core/time/mod.ts";
 import { DeadPodTables, type SteeredService } from "#core/traffic/mod.ts";
 import {
   changedServices,
@@ -24,6 +24,7 @@ import {
 } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 import { DeadUdpFlows } from "./dead_udp_flows.ts";
+import { formerNode } from "./former_pods.ts";
 import { backendsOf, steeredBackend } from "./ingress_backends.ts";
 import { type Coverage, ListedServices } from "./listed_services.ts";
 import { RedirectedConnections } from "./redirected_connections.ts";
@@ -81,6 +82,8 @@ class DeadPods {
   readonly #redirected = new RedirectedConnections();
   /** The redirected connections that must end as soon as the rules no longer create such ones. */
   readonly #misleading: FlowSelection[] = [];
+  /** When the Pods from before a reboot are next looked at. */
+  #formerPodsAt: SteadyMs = Infinity;
 
   // The elections notice neither a Pod's new address or port, nor a Service that is not announced.
   readonly handles: Handlers<DeadPodsView> = {
@@ -90,6 +93,13 @@ class DeadPods {
     },
     service: ({ service }, view) => {
       if (this.#coverage === "inside") this.#serviceChanged(service, view);
+    },
+    node: ({ view: node, previous }, { now }) => {
+      if (!node || !previous?.bootId || previous.bootId === node.bootId || this.#coverage !== "inside")
+        return;
+      this.#listed.noteReboot(node, now.steadyMs);
+      for (const service of this.#listed.all.keys()) this.#changed.add(service);
+      this.#formerPodsAt = now.steadyMs;
     },
   };
 
@@ -102,10 +112,11 @@ class DeadPods {
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(this.#updateAt, this.#listed.removed.nextDeadline());
+    return Math.min(this.#updateAt, this.#formerPodsAt, this.#listed.removed.nextDeadline());
   }
 
   *decide(view: DeadPodsView): Yields {
+    if (view.now.steadyMs >= this.#formerPodsAt) yield* this.#reviewFormerPods(view.now.steadyMs);
     const hasVerdict = view.takeChanged("deadNodes", "avoidedNodes");
     const waiting = view.takeChanged("isHoldDownOver") ? this.#listed.waiting() : [];
     this.#collectChanges(view, hasVerdict ? this.#listed.all.keys() : waiting);
@@ -121,6 +132,14 @@ class DeadPods {
     const mayEndUdpFlows = view.isHoldDownOver && error === undefined;
     const flows = [...this.#misleading.splice(0), ...(mayEndUdpFlows ? this.#udpFlows.takeUndeleted() : [])];
     if (flows.length > 0) yield { do: "delete-flows", flows };
+  }
+
+  /** Keeps their node in the set of dead nodes for as long as there are any. */
+  *#reviewFormerPods(now: SteadyMs): Yields {
+    const { former } = this.#listed;
+    for (const service of former.expire(now)) this.#changed.add(service);
+    this.#formerPodsAt = former.isEmpty ? Infinity : now + deadNodeTimeoutMs / 3;
+    yield { do: "avoid-node", node: formerNode, isAvoided: !former.isEmpty };
   }
 
   #serviceChanged(service: string, view: DeadPodsView): void {
@@ -175,8 +194,8 @@ class DeadPods {
       : [];
     this.#tables.setIngresses(ingresses);
     const backends = ingresses.length > 0 ? backendsOf(this.#listed.all, nodeAddresses) : [];
-    for (const backend of backends)
-      if (view.avoidedNodes.has(backend.pod.node)) this.#redirected.note(backend);
+    const isAvoided = (node: string): boolean => node === formerNode || view.avoidedNodes.has(node);
+    for (const backend of backends) if (isAvoided(backend.pod.node)) this.#redirected.note(backend);
     const before = this.#backends;
     const after = new Map(backends.map((each) => [each.pod.address, steeredBackend(each, view.deadNodes)]));
     this.#backends = after;

@@ -181,3 +181,50 @@ describe("an ingress", () => {
     expect([substitutes(node.wait(0)), node.forgotten.length]).toEqual([[], 2]);
   });
 });
+
+describe("after a node's reboot", () => {
+  const booted = (bootId) => ({
+    type: "node",
+    name: "node3",
+    view: { name: "node3", labels: {}, internalIPs: [ipOf("node3")], bootId },
+    previous: { bootId: "first" },
+  });
+  const back = (bootId, ...events) =>
+    withApp(...events)
+      .lose()
+      .wait(60_000)
+      .play(member("node3", "alive"), booted(bootId))
+      .wait(1_000);
+  const renewed = [...onEachNode().slice(0, 2), `${podOf("node3", 8)} node3`];
+  const all = [...others, "10.244.3.8 . 8080"];
+
+  test("its former Pods are avoided while a proxy may not know better, and its new Pods are not", () => {
+    const node = back("second");
+    expect([node.livingAt("10.96.0.80"), substitutes(node)]).toEqual([others, others]);
+    node.play(...clusterService("app", renewed)).wait(110_000);
+    expect([node.livingAt("10.96.0.80"), substitutes(node), node.dead]).toEqual([all, all, []]);
+    expect(node.avoided).not.toContain("node3");
+    node.wait(20_000);
+    expect([node.avoided, node.elements("backends").has(deadPod)]).toEqual([[], false]);
+  });
+
+  test("a former Pod's address is used again when Kubernetes lists it anew", () => {
+    const node = back("second");
+    node.play(...clusterService("app", renewed.slice(0, 2))).wait(2_000);
+    node.play(...clusterService("app")).wait(2_000);
+    expect([node.livingAt("10.96.0.80"), substitutes(node)]).toEqual([[], []]);
+  });
+
+  test("an endpoint on the host network is used at once", () => {
+    const onHosts = clusterService(
+      "app",
+      names.map((name) => `${ipOf(name)} ${name}`),
+    );
+    expect(back("second", ...onHosts).livingAt("10.96.0.80")).toEqual([]);
+  });
+
+  test("a node that was only unreachable keeps its Pods", () => {
+    const node = back("first");
+    expect([node.avoided, node.livingAt("10.96.0.80")]).toEqual([[], []]);
+  });
+});

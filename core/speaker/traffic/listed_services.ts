@@ -2,10 +2,12 @@
 import { isIngress, type SteeringStart, steeringInside, steeringOutside } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { ReadyPods } from "#core/ipam/mod.ts";
+import type { NodeView, ReadyPods } from "#core/ipam/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { familyOf, type SteeredService } from "#core/traffic/mod.ts";
 import { podsIn, podsOn } from "../members/pods.ts";
 import type { View } from "../part.ts";
+import { FormerPods } from "./former_pods.ts";
 import { RemovedPods } from "./removed_pods.ts";
 import { type ServiceWithPods, steeredService } from "./steered_ports.ts";
 
@@ -26,6 +28,9 @@ export type ListingView = View<
 export type Coverage = "nothing" | "announced" | "inside";
 
 interface Listed extends ServiceWithPods {
+  readonly removed: readonly ReadyPods[];
+  /** The Pods as Kubernetes lists them. Unlike `slices`, they include those from before a node's reboot. */
+  readonly ready: readonly ReadyPods[];
   /** Whether the rules choose its Pods on the announced addresses. */
   readonly isSteered: boolean;
   /** The cluster IPs on which the rules choose its Pods. */
@@ -40,6 +45,7 @@ const noSlices: readonly ReadyPods[] = [];
 
 export class ListedServices {
   readonly removed = new RemovedPods();
+  readonly former = new FormerPods();
   readonly #listed = new Map<string, Listed>();
   readonly #byClusterIp = new Map<string, string>();
 
@@ -52,6 +58,10 @@ export class ListedServices {
     return [...this.#listed].flatMap(([key, { view, deadNodes }]) =>
       view.hasSessionAffinity && deadNodes.size > 0 ? key : [],
     );
+  }
+
+  noteReboot(node: NodeView, now: SteadyMs): void {
+    for (const [key, listed] of this.#listed) this.former.add(key, listed, node, now);
   }
 
   /** Reads a Service again, and returns the addresses whose rules may have changed. */
@@ -97,8 +107,9 @@ export class ListedServices {
     const isInside = coverage === "inside";
     if (!service || (addresses.length === 0 && !isInside)) return undefined;
     const isOutside = coverage !== "nothing" && !view.beyondEndpointLimit.has(key);
-    const slices = isOutside || isInside ? readyPodsOf(key, view) : noSlices;
-    const removed = this.removed.update(key, before?.slices ?? noSlices, slices, view);
+    const ready = isOutside || isInside ? readyPodsOf(key, view) : noSlices;
+    const unlisted = this.removed.update(key, before?.ready ?? noSlices, ready, view);
+    const { slices, removed } = this.former.separate(key, { slices: ready, removed: unlisted });
     const deadNodes = nodesWithPods(view.deadNodes, [...slices, ...removed]);
     const hasWaited = view.isHoldDownOver || before?.isOverdue === true;
     const isOverdue =
@@ -108,6 +119,7 @@ export class ListedServices {
     return {
       view: service,
       addresses,
+      ready,
       slices,
       removed,
       deadNodes,
@@ -141,6 +153,6 @@ function readyPodsOf(key: string, { readyPods, nodes }: ListingView): readonly R
 /** The view and the slices are compared by identity, because they can be large. */
 function isSameService(a: Listed | undefined, b: Listed | undefined): boolean {
   const smallFields = (listed: Listed | undefined): unknown =>
-    listed && { ...listed, view: undefined, slices: undefined };
-  return a?.view === b?.view && a?.slices === b?.slices && isEqual(smallFields(a), smallFields(b));
+    listed && { ...listed, view: undefined, ready: undefined, slices: undefined };
+  return a?.view === b?.view && a?.ready === b?.ready && isEqual(smallFields(a), smallFields(b));
 }
