@@ -5,6 +5,7 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { deadPodTablesOf } from "../rulesets.ts";
+import { eventually } from "../support/eventually.ts";
 import { LineProcess } from "../support/line_process.ts";
 import { must } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
@@ -193,6 +194,17 @@ describe.skipIf(lacking !== undefined)(`rules inside the cluster${lacking ? ` ($
       expect(await sendOnAll()).toEqual(open.map(() => "dead"));
       await install("living", { dead: [addressOf("dead")] });
       expect(await sendOnAll()).toEqual(["cut", "cut", "cut", "dead", "dead"]);
+    }, 30_000);
+
+    test("a listing of the table shows no difference", async () => {
+      await avoid("local");
+      await send("local", clusterIp);
+      const { calls, repairs } = await driver.state();
+      const set = `set ${ip} metallb_dead_pods passing`;
+      await must(lan.command("node", "nft", `add ${set} { type mark; }; delete ${set}`));
+      await eventually("it has been read", async () => (await driver.state()).calls.length > calls.length);
+      await avoid("local");
+      expect((await driver.state()).repairs).toEqual(repairs);
     }, 30_000);
 
     test("a redirected connection outlives the fault, until its conntrack entry is deleted", async () => {
