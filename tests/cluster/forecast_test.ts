@@ -82,7 +82,8 @@ async function powerCut(
       ({ isDns, count }) => name in addresses || (name === "dns" ? isDns : count === 0),
     );
     expect(cost?.cause, name).toBe(causes[name]);
-    return { name, seconds: cost ? (cost.seconds ?? Infinity) : 0 };
+    // Without an API server nothing can be changed, but calls go on if the speakers avoid the dead Pods.
+    return { name, seconds: cost && !cost.avoidsDeadPods ? (cost.seconds ?? Infinity) : 0 };
   };
   const rows = [];
   for (const name of Object.keys(causes))
@@ -172,7 +173,7 @@ describe.skipIf(lacking !== undefined)(
 
     test.each([
       ["one-server", "only-api-server", 90],
-      ["three-servers", "api-server", 50],
+      ["three-servers", undefined, 50],
     ])("with Pods on the control plane nodes of the shape %s", async (shape, cause, seconds) => {
       const installed = await install("recommended", { shape: shapes[shape], spreadsControllers: true });
       await powerCut(

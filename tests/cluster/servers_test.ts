@@ -74,12 +74,18 @@ for (const [name, proxyMode] of [
         Object.values(paths).map((calls) => ({ ...calls, hasFreshPorts: true })),
       );
       await callers.begin();
+      const cutAt = Date.now();
       await cutPower(server);
       await Bun.sleep(powerCutMs);
       const lost = await callers.end();
       const failed = Object.keys(paths).map((path, at) => ({ path, count: lost[at].length }));
-      for (const { path, count } of failed)
-        console.log(`${name}, ${path}: ${count} of about ${powerCutMs / requests.everyMs} requests failed`);
+      for (const [at, { path, count }] of failed.entries()) {
+        const bySecond = Map.groupBy(lost[at], (time) => Math.floor((time - cutAt) / 1_000));
+        const when = Array.from(bySecond, ([second, { length }]) => `${length} in second ${second}`);
+        console.log(
+          `${name}, ${path}: ${count} of ${powerCutMs / requests.everyMs} failed (${when.join(", ")})`,
+        );
+      }
       expect(failed.filter(({ path, count }) => count >= (failedMax[path] ?? failedMax.other))).toEqual([]);
     });
 
