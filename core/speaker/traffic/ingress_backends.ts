@@ -9,6 +9,7 @@ import { canBeSteeredInside, compareNames } from "#core/cluster/mod.ts";
 import type { ReadyPods } from "#core/ipam/mod.ts";
 import { familyOf, type SteeredPod, type SteeredService } from "#core/traffic/mod.ts";
 import { podsIn } from "../members/pods.ts";
+import { formerNode } from "./former_pods.ts";
 import { deadAmong, nftProtocols, type ServiceWithPods } from "./steered_ports.ts";
 
 /** Each substitute is on another node. Listing all of a Service's Pods for each of them would cost their number squared. */
@@ -61,10 +62,15 @@ export function steeredBackend(
 
 function endpointsOf(services: ReadonlyMap<string, ServiceWithPods>): Endpoint[] {
   const endpoints = new Map<string, Endpoint>();
+  const ready = new Set(
+    services.values().flatMap(({ slices }) => slices.flatMap(podsIn).map(({ address }) => address)),
+  );
   for (const [service, { view, slices, removed = [] }] of services)
     for (const slice of [...slices, ...removed]) {
       const listing = `${service} ${JSON.stringify(slice.ports)}`;
       for (const pod of podsIn(slice)) {
+        // After a reboot, a Pod of another Service may have a former Pod's address.
+        if (pod.node === formerNode && ready.has(pod.address)) continue;
         const endpoint = endpoints.getOrInsertComputed(pod.address, () => ({
           pod,
           services: new Set(),

@@ -215,6 +215,14 @@ describe("after a node's reboot", () => {
     expect([node.livingAt("10.96.0.80"), substitutes(node)]).toEqual([[], []]);
   });
 
+  test("a Pod of another Service that has got a former Pod's address is replaced when the node dies again", () => {
+    const node = back("second");
+    const bank = [`${podOf("node1", 30)} node1`, `${deadPod} node3`];
+    node.play(...clusterService("app", renewed), ...clusterService("bank", bank)).wait(2_000);
+    expect(substitutes(node)).toEqual([]);
+    expect(substitutes(node.lose())).toEqual(["10.244.1.30 . 8080"]);
+  });
+
   test("an endpoint on the host network is used at once", () => {
     const onHosts = clusterService(
       "app",
