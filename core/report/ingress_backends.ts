@@ -74,8 +74,9 @@ function amongKnown(
   const exposed = backends.flatMap((record) => {
     const hosts = readyNodes(record.endpoints);
     const lost = hosts.intersection(dead);
-    const isAvoided = lost.size < hosts.size && isAvoidedInside(state, record);
-    return lost.size > 0 && !isAvoided ? { service: record.key, lost: [...lost] } : [];
+    // No rule helps a Service without another Pod. If it is one of ours, it has a problem of its own.
+    const isCovered = lost.size < hosts.size ? isAvoidedInside(state, record) : record.status !== undefined;
+    return lost.size > 0 && !isCovered ? { service: record.key, lost: [...lost] } : [];
   });
   if (exposed.length === 0) return undefined;
   const nodes = [...new Set(exposed.flatMap(({ lost }) => lost))].sort(compareNames);

@@ -68,6 +68,7 @@ test.each([
   ["the same, and session affinity", { netAdmin: inside, app: { hasSessionAffinity: true } }, "dead-backends 55", true],
   ["the same, and Pods on the host network", { netAdmin: inside, events: [podsOf("app", "abc", { address: "a" })] }, "dead-backends 55", true],
   ["the same, and the application's only Pod", { netAdmin: inside, pods: "c" }, undefined, true],
+  ["the same, and the only Pod of a LoadBalancer Service", { netAdmin: inside, pods: "c", app: { type: "LoadBalancer" } }, undefined, false],
   ["no backend on that node", { pods: "ab" }, undefined, false],
   ["a Service of the ingress's own Pods", { app: { selector: traefik } }, undefined, false],
   ["a Service of our own", { app: { namespace: "metallb-system" } }, undefined, false],
