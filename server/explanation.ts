@@ -50,6 +50,7 @@ function remarksOn(service: ServiceDetail, words: Words): string[] {
   return [
     ...(service.phase ? [words.t(`summary.${service.phase}`)] : []),
     ...partialText(service, words),
+    ...lossText(service, words),
     ...problemText(service, words),
     ...checkText(service, words),
     ...ofDeadPods,
@@ -79,11 +80,15 @@ export function briefSummaryOf(
   };
 }
 
+function lossText({ isLosing, mayLose }: ServiceDetail, { t }: Words): string[] {
+  return isLosing ? [t(mayLose ? "summary.may-lose" : "summary.losing")] : [];
+}
+
 function checkText(
-  { proofs = [], unchecked, announcers, isLosing, mayLose }: ServiceDetail,
+  { proofs = [], unchecked, announcers, isLosing }: ServiceDetail,
   { t, reason }: Words,
 ): string[] {
-  if (isLosing) return [t(mayLose ? "summary.may-lose" : "summary.losing")];
+  if (isLosing) return [];
   if (unchecked) return announcers.length > 0 ? [t("summary.unchecked", { why: reason(unchecked) })] : [];
   return proofs.slice(0, 1).map(({ port, from, node, peer, at, since }) => {
     const path =
