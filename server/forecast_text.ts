@@ -113,8 +113,9 @@ function remediesOf(costs: readonly FailureCost[], words: Words): ForecastText["
   return Array.from(commandsByText, ([text, commands]) => ({ text, commands: [...commands] }));
 }
 
-function remedyTexts({ cause, storage, excluded = [] }: FailureCost, words: Words): string[] {
+function remedyTexts({ cause, storage, avoidsDeadPods, excluded = [] }: FailureCost, words: Words): string[] {
   if (storage === "persistent") return [words.t("forecast.remedy.storage")];
+  if (avoidsDeadPods) return [words.t("forecast.remedy.frozen")];
   if (excluded.length === 0) return [forecastRemedy(cause, words) ?? []].flat();
   return excluded.map(({ code, nodes }) =>
     words.t(exclusionRemedyKey(code) ?? "forecast.excluded.other", { nodes }),

@@ -54,3 +54,13 @@ test("a remedy that is already applied is left out, and its cause is still shown
   expect(text).toContain("default/web is down for about 55 s");
   expect(text).not.toContain("Remedy");
 });
+
+test("where the speakers avoid the only server's Pods, the forecast neither blames nor moves them", () => {
+  const costs = [
+    { cause: "only-api-server", length: "until-back", count: 0, services: [], avoidsDeadPods: true },
+  ];
+  const nodes = [{ node: "node1", length: "until-back", costs }];
+  const text = forecastLines({ ...forecast, nodes }, { unreported: [] }, words("en")).join("\n");
+  expect(text).toContain("no Pod is replaced, and new Services get no address until the node is back");
+  expect(text).toContain("Remedy: Run three control plane nodes.\n");
+});

@@ -84,6 +84,7 @@ export const en = {
   "forecast.excluded.other": "metallb explain shows what keeps {nodes} from announcing the Service.",
   "forecast.remedy.only-controller":
     "Run two controllers on different nodes (docs/installation.md#run-a-second-controller).",
+  "forecast.remedy.frozen": "Run three control plane nodes.",
   "forecast.remedy.only-api-server": "Run three control plane nodes, or keep the Pods of Services off them.",
 } as const;
 
@@ -173,6 +174,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.excluded.other": "{nodes}에서 서비스를 광고하지 않는 이유는 metallb explain에 나옵니다.",
   "forecast.remedy.only-controller":
     "컨트롤러 둘을 서로 다른 노드에서 실행하세요(docs/ko/installation.md#두-번째-컨트롤러-실행하기).",
+  "forecast.remedy.frozen": "컨트롤 플레인 노드를 셋으로 늘리세요.",
   "forecast.remedy.only-api-server":
     "컨트롤 플레인 노드를 셋으로 늘리거나, 그 노드에서 서비스의 파드를 실행하지 마세요.",
 };
