@@ -4,7 +4,7 @@ import { annotationFacts, exitCodeFacts, flagFacts } from "./command_line.ts";
 import { chartFacts, customResourceFacts, manifestFacts } from "./installation.ts";
 import { apiFacts, commandOutputFacts, metricFacts, objectFacts, openApiFacts } from "./running.ts";
 
-export { startExample } from "./running.ts";
+export { sendTraffic, startExample } from "./running.ts";
 
 export const factsOfTree: Record<string, (tree: string) => string[] | Promise<string[]>> = {
   flags: flagFacts,

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { KubeObject } from "#k8s/mod.ts";
 import { TestCluster } from "../../e2e/support/cluster.ts";
+import { ClusterLan } from "../../e2e/support/lan.ts";
 import { eventually } from "../../support/eventually.ts";
 import { todaysTree } from "../release.ts";
 import { inputs, metallb } from "./command_line.ts";
@@ -129,4 +130,13 @@ export async function commandOutputFacts(cluster: TestCluster, tree: string): Pr
     );
   }
   return facts;
+}
+
+/** An address has traffic figures on a node from its first packet on. */
+export async function sendTraffic(cluster: TestCluster): Promise<void> {
+  const lan = new ClusterLan(cluster, 2);
+  const script = `for address in 192.168.1.100 192.168.1.245 203.0.113.5 203.0.113.99; do for node in 192.168.1.11 192.168.1.12; do
+    ip route add $address via $node metric 1; curl -s -m 0.05 $address; ip route delete $address via $node metric 1
+  done; done`;
+  await lan.run("router", "sh", "-c", script);
 }
