@@ -157,7 +157,8 @@ export async function openRealConsole(
   );
   const lasting = new LastingData(common, undefined);
   const controller = { ...context, connection, options, leadership, apiWatch, features, lasting };
-  const { metrics: _, ...others } = replicaFeatures;
+  // The API server is in memory, so there is no route to it.
+  const { metrics: _, "dead-api-servers": __, ...others } = replicaFeatures;
   const polls = {
     ...replicaFeatures["speaker-polls"],
     // Without nodes the test sends the speakers' events itself.
