@@ -277,9 +277,12 @@ export class SimulatedSite implements Site {
 
   async states(): Promise<States> {
     const controlPlane = this.lan.kernel.process.host;
-    if (!this.#controlPlane.serves(controlPlane))
-      return { status: { exitCode: 2, services: { reachable: 0 }, problems: [] }, healths: {} };
-    const { status, text, needsAttention, explanations } = await readStatus({ controlPlane });
+    const reading = await readStatus({ controlPlane }).catch((error) => {
+      // A server on a node can be dead, or behind a flooded link.
+      if (!this.#controlPlane.isOnNodes || !error.message.includes("API server")) throw error;
+    });
+    if (!reading) return { status: { exitCode: 2, services: { reachable: 0 }, problems: [] }, healths: {} };
+    const { status, text, needsAttention, explanations } = reading;
     this.lan.scheduler.trace("status", text);
     return {
       status: { ...status, exitCode: Number(needsAttention) },
