@@ -3,7 +3,7 @@ import { callersOf } from "../../bench/kubernetes/callers.ts";
 import { type HeldConnections, holdConnections } from "../../e2e/support/held_connections.ts";
 import { requestEveryMs } from "../../lasting/site.ts";
 import { callerOf, type InnerService, innerServicesOf } from "../../lasting/workload.ts";
-import { podWith } from "../harness/calls.ts";
+import { type Pod, podWith } from "../harness/calls.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import type { NodeName } from "../harness/plan.ts";
 import { untilReady } from "./admin.ts";
@@ -13,6 +13,8 @@ export class CallingPod {
   readonly #node: NodeName;
   readonly #services: readonly InnerService[];
   #callers: Awaited<ReturnType<typeof callersOf>> | undefined;
+  /** It is remembered while it calls, because a round may have no API server to ask. */
+  #pod: Pod | undefined;
   /** The requests that had failed before the last pause, for each Service. */
   #lostEarlier: number[][] = [];
 
@@ -35,6 +37,7 @@ export class CallingPod {
       everyMs: requestEveryMs,
       hasFreshPorts: true,
     }));
+    this.#pod = await this.#findPod();
     this.#callers = await callersOf(this.cluster, calls);
     await this.#callers.begin();
   }
@@ -50,6 +53,7 @@ export class CallingPod {
   async end(): Promise<void> {
     await this.#callers?.end();
     this.#callers = undefined;
+    this.#pod = undefined;
     this.#lostEarlier = [];
   }
 
@@ -68,7 +72,7 @@ export class CallingPod {
 
   /** Keeps `count` busy connections open to each of the {@link heldServices}. */
   async hold(count: number, answerWithinMs: number): Promise<HeldConnections> {
-    const pod = await podWith(`app=${callerApp}`, this.cluster);
+    const pod = this.#pod ?? (await this.#findPod());
     const addresses = this.heldServices.map(({ address }) => address);
     return holdConnections(
       { command: (_, ...argv) => pod.command(...argv) },
@@ -76,5 +80,9 @@ export class CallingPod {
       count,
       answerWithinMs,
     );
+  }
+
+  #findPod(): Promise<Pod> {
+    return podWith(`app=${callerApp}`, this.cluster);
   }
 }
