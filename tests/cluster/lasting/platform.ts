@@ -12,8 +12,11 @@ export const callerApp = "caller";
 
 /** These images have no shell that could tell whether the node is full, so an evicted Pod always serves for the longer time. */
 const lifecycle = { preStop: { sleep: { seconds: servingSeconds.full } } };
+/** This is what kubeadm and K3s request for CoreDNS. A Pod without a request gets almost no CPU time while its node is busy. */
+const resources = { requests: { cpu: "100m" } };
 const ingressContainer = {
   image: ingressImage,
+  resources,
   lifecycle,
   // Traefik answers with 404 until it has read the Ingress.
   startupProbe: { httpGet: { port: 80 }, periodSeconds: 1, failureThreshold: 100 },
@@ -29,7 +32,7 @@ export function platformPods(shape: Shape): object[] {
   return [
     ...nodesOf(shape).flatMap((node) => [
       drainable(node, ingressApp, ingressContainer, { serviceAccountName: "traefik" }),
-      drainable(node, dns.app, { ...dnsContainer, lifecycle }, dnsPod),
+      drainable(node, dns.app, { ...dnsContainer, resources, lifecycle }, dnsPod),
     ]),
     drainable(callerOf(shape), callerApp, { image: pauseImage, startupProbe: undefined }),
   ];
