@@ -45,7 +45,7 @@ test("a text also finds files that only the longest run has", () => {
 
 test("each file that uses the real cluster is a stage of its lane, the release first", () => {
   const using = testFiles().filter((file) =>
-    /^ *onCluster\(|await Installed\.start\(/m.test(readFileSync(file, "utf8")),
+    /^ *onCluster\(|await (Installed|ClusterSite)\.start\(/m.test(readFileSync(file, "utf8")),
   );
   expect(namesOf(stagesOf("all").filter(({ lane }) => lane === "cluster"))).toEqual(using);
   expect(using[0]).toBe("tests/cluster/release_test.ts");
