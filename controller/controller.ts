@@ -113,7 +113,7 @@ async function start(
     async stop() {
       if (ended.signal.aborted) return;
       const flushed = Promise.all(
-        (["events", "incidents", "history"] as const).map((name) =>
+        (["address-record", "events", "incidents", "history"] as const).map((name) =>
           features.call(name, (recorder) => recorder.flush())?.catch((error) => features.fail(name, error)),
         ),
       );

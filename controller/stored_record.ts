@@ -95,8 +95,8 @@ export class RecordSync {
   }
 
   /** Call it just before a write, which includes every change so far. */
-  beginWrite(): void {
-    this.#pausedUntil = this.context.clock.steady() + syncGapMs.usual;
+  beginWrite(pauseMs: number = syncGapMs.usual): void {
+    this.#pausedUntil = this.context.clock.steady() + pauseMs;
     this.#deadline.set(undefined);
   }
 

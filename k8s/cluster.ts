@@ -2,6 +2,7 @@ import { type Clock, systemClock } from "#clock/mod.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
+import { addressRecord } from "#core/ipam/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
@@ -36,7 +37,7 @@ export interface ClusterOptions {
   readonly speakerLabels?: string | undefined;
   /** Lists start only after this has resolved. */
   readonly after?: Promise<unknown> | undefined;
-  /** Set by a process that only looks on, and so need not report that it may not read the ConfigMap of safe mode. */
+  /** Set by a process that only looks on, and so need not report that it may not read our ConfigMaps. */
   readonly isOnlooker?: boolean | undefined;
 }
 
@@ -65,6 +66,18 @@ export function watchForController(options: ClusterOptions) {
     slices: watchOwnSlices(options, services, countedSliceView),
     ...watchShared(options, configObject, ownPodView),
     namespaces: watch({ resource: resources.namespaces, project: namespaceView }),
+    /** The record of who had each address last. Allocation works without it. */
+    addressRecord: watch({
+      resource: resources.configMaps,
+      namespace: options.namespace,
+      fieldSelector: `metadata.name=${addressRecord.configMap}`,
+      mayLackPermission: options.isOnlooker,
+      startsWithoutPermission: true,
+      project: ({ metadata: { resourceVersion }, data }) => ({
+        resourceVersion,
+        text: (data as Record<string, string> | undefined)?.[addressRecord.key],
+      }),
+    }),
   };
 }
 

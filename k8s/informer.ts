@@ -137,6 +137,10 @@ class Store<T> implements ReflectorSink {
     return this.#entries.get(key)?.value;
   }
 
+  resourceVersionOf(key: string): string | undefined {
+    return this.#entries.get(key)?.resourceVersion;
+  }
+
   *values(): IterableIterator<T> {
     for (const entry of this.#entries.values()) yield entry.value;
   }

@@ -25,6 +25,11 @@ export interface WantedObject {
   readonly status?: object;
   /** Null: the annotation is removed. Annotations that are not listed stay. */
   readonly annotations?: Readonly<Record<string, string | null>>;
+  /**
+   * For the annotations that users edit too: the stored value from which the wanted one was computed. A later edit is not overwritten,
+   * so the caller has to compute the value again.
+   */
+  readonly basedOn?: Readonly<Record<string, string | undefined>>;
   /** With generated names: whether an object of another writer with the same key is outdated. Default: all are. */
   readonly replaces?: (other: StoredObject) => boolean;
 }
@@ -357,8 +362,9 @@ export class ObjectReconciler {
     }
     if (!kept) return this.#options.creates ? [{ verb: "create" }] : [];
     const steps: Step[] = [];
-    if (!this.#hasStatus(key, kept, wanted)) steps.push({ verb: "patch status", object: kept });
+    // The annotations come first, because a write of the status would outdate their precondition.
     if (!hasAnnotations(kept, wanted)) steps.push({ verb: "patch", object: kept });
+    if (!this.#hasStatus(key, kept, wanted)) steps.push({ verb: "patch status", object: kept });
     if (steps.length > 0 || !generated || stored.length === 1) return steps;
     return this.#deletions(stored, kept, wanted.replaces ?? (() => true));
   }
@@ -507,7 +513,8 @@ export class ObjectReconciler {
     if (!wanted || wanted === "keep") return;
     try {
       if (verb === "patch") {
-        const body = { metadata: { annotations: wanted.annotations } };
+        const resourceVersion = wanted.basedOn && this.#informer.resourceVersionOf(`${namespace}/${name}`);
+        const body = { metadata: { annotations: annotationsFor(object, wanted), resourceVersion } };
         this.#learnResponse(
           await client.patch(resource, { name, namespace }, "merge", body, { fieldManager }),
         );
@@ -565,7 +572,8 @@ export class ObjectReconciler {
     const { resource, log, signal } = this.#options;
     if (signal.aborted) return;
     const failures = (this.#failures.get(key) ?? 0) + 1;
-    if (failures === 1) log.warn(`cannot write a ${resource.kind}`, { object: key, error: String(error) });
+    if (failures === 1 && !hasCode(error, 409))
+      log.warn(`cannot write a ${resource.kind}`, { object: key, error: String(error) });
     this.#failures.set(key, failures);
     this.#queue.add(key, backoffMs(failures, this.#clock.random()));
     this.#options.onOutdated?.(this.#whyOutdated(key));
@@ -609,10 +617,22 @@ function storedPart({ metadata, status }: StoredObject): StoredObject {
   };
 }
 
-function hasAnnotations({ metadata }: StoredObject, { annotations = {} }: WantedObject): boolean {
+function hasAnnotations(object: StoredObject, wanted: WantedObject): boolean {
+  const annotations = annotationsFor(object, wanted);
   for (const name in annotations)
-    if ((metadata.annotations?.[name] ?? null) !== annotations[name]) return false;
+    if ((object.metadata.annotations?.[name] ?? null) !== annotations[name]) return false;
   return true;
+}
+
+/** The wanted annotations, without those that a user has edited since they were computed. */
+function annotationsFor(
+  { metadata }: StoredObject,
+  { annotations, basedOn }: WantedObject,
+): WantedObject["annotations"] {
+  if (!annotations || !basedOn) return annotations;
+  const isEdited = (name: string): boolean =>
+    name in basedOn && metadata.annotations?.[name] !== basedOn[name];
+  return Object.fromEntries(Object.entries(annotations).filter(([name]) => !isEdited(name)));
 }
 
 function isOlder({ metadata: a }: StoredObject, { metadata: b }: StoredObject): boolean {

@@ -6,7 +6,8 @@ export type ServiceState = "pending" | "unannounced" | "partial" | "announced";
 
 /** Whether the Service waits for an address, has one that no node announces, or is announced completely or in part. */
 export function serviceState(service: ServiceRow): { key: ServiceState; tone: Tone } {
-  if (service.addresses.length === 0) return { key: "pending", tone: "warning" };
+  if (service.addresses.length === 0)
+    return { key: "pending", tone: service.health === "down" ? "critical" : "warning" };
   if (service.announcers.length === 0)
     return { key: "unannounced", tone: service.phase ? "info" : "critical" };
   if (service.missing) return { key: "partial", tone: "warning" };

@@ -5,7 +5,7 @@ import type {
 } from "@kubernetes/client-node";
 import { historyFormat, incidentsFormat } from "#controller/mod.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
-import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
+import { addressRecord, poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import type { Json } from "#k8s/mod.ts";
 import {
   hasCode,
@@ -60,6 +60,7 @@ export async function findLeftovers(client: KubeClient, namespace: string): Prom
       .map((service) => addressOf(client, service)),
     ...(await Promise.all(kinds.map((definition) => kindOf(client, definition)))),
     ...(await named(resources.leases, "metallb-controller")),
+    ...(await named(resources.configMaps, addressRecord.configMap)),
     ...(await named(resources.configMaps, incidentsFormat.configMap)),
     ...(await named(resources.configMaps, historyFormat.configMap)),
     ...(await named(resources.configMaps, safeModeName)),

@@ -1,7 +1,7 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import { isFinding, poolAround } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
-import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { problemLink } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { HistoryRow, ServiceExplanation } from "#core/report/mod.ts";
@@ -98,12 +98,27 @@ function explainAddress(reading: Reading, address: string, words: Wording): Expl
     (service) => explainService(reading, service, words) ?? [],
   );
   const notes = external.map((service) => translate("notAnnounced", { service, address }) + place);
-  if (all.length === 0) return notFound(notes.join("\n") || translate("noAddress", { address }) + place);
+  if (all.length === 0) {
+    const head = notes.length > 0 ? notes : [translate("noAddress", { address }) + place];
+    return notFound([...head, ...(parsed ? unusedAddressLines(reading, parsed, words) : [])].join("\n"));
+  }
   return {
     text: [...notes, ...all.map(({ text }) => text)].join("\n\n"),
     data: all.map(({ data }) => data),
     isFound: true,
   };
+}
+
+/** Says for whom an address without a holder is reserved, and who had it last. */
+function unusedAddressLines({ state }: Reading, address: IpAddress, { translate }: Wording): string[] {
+  const { allocator } = state.allocations;
+  const owners = allocator.reservations.isOnlyExternal(address) ? [] : allocator.reservedFor(address);
+  const former = allocator.record.memory.at(address)?.services ?? [];
+  return [
+    ...(owners.length > 0 ? [translate("reservedFor", { services: owners.join(", ") })] : []),
+    ...(allocator.reservations.isOccupied(address) ? [translate("occupied")] : []),
+    ...(former.length > 0 ? [translate("lastHeldBy", { services: former.join(", ") })] : []),
+  ];
 }
 
 function explainService(reading: Reading, service: string, words: Wording) {

@@ -144,13 +144,13 @@ export function unknownLines(
 
 /** A Service that certainly loses requests is not counted as reachable here, although the API counts it so. */
 function servicesHead(services: Overview["services"], ignored: number, translate: Translate): string[] {
-  const { total, pending, losing = 0, mayLose = 0 } = services;
+  const { total, pending, lost = 0, losing = 0, mayLose = 0 } = services;
   const counts = {
     total,
     reachable: services.reachable - (losing - mayLose),
     losing: losing - mayLose,
     down: downCount(services),
-    pending,
+    pending: pending - lost,
   };
   if (total + ignored === 0) return [translate("noServices")];
   return [

@@ -98,6 +98,10 @@ const english = {
   noAddress: "No Service has {address}",
   ofPool: "; it belongs to pool {pool}",
   noPool: "; it is in no pool",
+  reservedFor: "It is reserved for {services}.",
+  occupied:
+    "It belongs to a node, a router or the nodes' subnet itself, so a Service gets it only on request.",
+  lastHeldBy: "It was last used by {services}. Other Services get it only after the pool's unused addresses.",
   lastMoves: "Last moves:",
   nothingFound: "Nothing was found.",
   noSubject:
@@ -212,6 +216,10 @@ const korean: Readonly<Record<TextKey, string>> = {
   noAddress: "{address} 주소를 가진 서비스가 없습니다",
   ofPool: ". {pool} 풀에 속합니다",
   noPool: ". 어느 풀에도 없습니다",
+  reservedFor: "{services} 서비스에 예약되어 있습니다.",
+  occupied: "노드, 라우터 또는 노드 서브넷 자체의 주소이므로 요청한 서비스에만 할당됩니다.",
+  lastHeldBy:
+    "마지막으로 {services} 서비스가 사용했습니다. 다른 서비스는 풀의 미사용 주소가 모두 할당된 뒤에야 이 주소를 받습니다.",
   lastMoves: "최근 이동:",
   nothingFound: "찾은 항목이 없습니다.",
   noSubject:

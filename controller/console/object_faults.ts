@@ -10,7 +10,7 @@ import {
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
-import type { AddressText } from "#core/net/mod.ts";
+import { type AddressText, formatAddress } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import {
   type Effects,
@@ -122,9 +122,10 @@ function stayingUnpinned({ before, after }: Prediction, service: string): FieldN
 /** The Services that lost an address with their pool, and would not get it back although a pool has it again. */
 function withoutFormerAddress({ before, after }: Prediction): FieldNote[] {
   const returned = (service: string): AddressText[] =>
-    after.allocations
-      .returnedAddresses(service)
-      .filter((each) => !before.allocations.returnedAddresses(service).includes(each));
+    after.allocations.allocator
+      .formerAddresses(service)
+      .filter((address) => !before.allocations.allocator.poolOf(address))
+      .map(formatAddress);
   return [...after.ownServices.keys()].flatMap((service) =>
     returned(service).map((address) => ({
       path: "",

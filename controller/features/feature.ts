@@ -4,6 +4,7 @@
  */
 import type { Topic } from "#core/report/mod.ts";
 import type { ApiRoute, Connection, EventRecorder } from "#k8s/mod.ts";
+import type { AddressRecordKeeper } from "../address_record.ts";
 import type { ApiWatch } from "../api_watch.ts";
 import type { Configuration } from "../configuration.ts";
 import type { ServiceEvents } from "../console/service_events.ts";
@@ -47,6 +48,7 @@ export interface LeaderContext extends ControllerContext {
 
 /** What other code can call in an optional feature, by the feature's name. See `Features.call`. */
 export interface FeatureInterfaces {
+  "address-record": AddressRecordKeeper;
   "speaker-polls": SpeakerPolls;
   "dead-node-pods": DeadPodReadiness;
   "pod-readiness-restore": Context & Spawning;

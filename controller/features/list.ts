@@ -6,6 +6,7 @@
 import type { Topic } from "#core/report/mod.ts";
 import { watchMemoryLimit } from "#io/mod.ts";
 import type { EventRecorder } from "#k8s/mod.ts";
+import { AddressRecordKeeper } from "../address_record.ts";
 import { followChanges } from "../console/live_updates.ts";
 import { ServiceEvents } from "../console/service_events.ts";
 import { avoidDeadApiServers } from "../dead_api_servers.ts";
@@ -30,6 +31,10 @@ import type { ControllerContext, FeatureList, LeaderContext } from "./feature.ts
 /** The features that run on every replica. */
 export const replicaFeatures: FeatureList<ControllerContext> = {
   metrics: { start: ({ metrics, loop }) => metrics.follow(loop) },
+  "address-record": {
+    start: (context) =>
+      new AddressRecordKeeper(context, changesCluster(context) ? context.leadership : undefined),
+  },
   "speaker-polls": {
     isEnabled: ({ options }) => !options.isShadow,
     start(context) {

@@ -8,7 +8,7 @@ import {
   mayEndSoon,
 } from "#core/config/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
-import { reasonText } from "#core/reason/mod.ts";
+import { reasonText, reasonTextIn } from "#core/reason/mod.ts";
 import { lintFindings } from "#core/report/mod.ts";
 import { configKinds, type EventRecorder, type EventSubject } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
@@ -77,7 +77,8 @@ export class ConfigurationEvents {
       const object = `${kind}/${name}`;
       if (reason !== "ConfigurationWarning") log.warn(logMessages[reason], { object, issues: text });
       else log.info("configuration warning", { object, path: finding?.path, finding: text });
-      this.#record(kind, name, reason, finding ? `${finding.path}: ${text}` : text);
+      const shown = finding && kind === "Service" ? textFor(name, finding) : text;
+      this.#record(kind, name, reason, finding ? `${finding.path}: ${shown}` : shown);
     }
     for (const { reason, kind, name, key } of ended) {
       this.#told.delete(key);
@@ -108,7 +109,7 @@ export class ConfigurationEvents {
     }
   }
 
-  #tellServices({ finding, key, text }: Notice): void {
+  #tellServices({ finding, key }: Notice): void {
     if (!finding || rowOf(finding.why)?.effect === "none") return;
     const { allocations, config } = this.#context.loop.state;
     const told = this.#told.getOrInsert(key, new Set());
@@ -118,7 +119,12 @@ export class ConfigurationEvents {
       if (told.has(uid) || pool !== finding.name) continue;
       if (!concernsService(finding, { service, pools: [pool], addresses }, config)) continue;
       told.add(uid);
-      this.#record("Service", service, "ConfigurationWarning", `${finding.kind} "${pool}": ${text}`);
+      this.#record(
+        "Service",
+        service,
+        "ConfigurationWarning",
+        `${finding.kind} "${pool}": ${textFor(service, finding)}`,
+      );
     }
   }
 
@@ -139,6 +145,12 @@ function ofFinding(finding: ConfigFinding): Notice[] {
   const key = `${kind}/${name} ${path} ${why.code}`;
   const waitMs = rowOf(why)?.awaitsObject ? missingSettleMs : settleMs;
   return [{ reason: "ConfigurationWarning", kind, name, text, key, finding, settleMs: waitMs }];
+}
+
+/** The finding's text for an event on that Service. */
+function textFor(service: string, { why }: ConfigFinding): string {
+  const [namespace = ""] = service.split("/");
+  return `${reasonTextIn(namespace, why)} (${problemLink(why.code)})`;
 }
 
 /** The object to record an event on, or undefined if it does not exist. A Service is named `namespace/name`. */

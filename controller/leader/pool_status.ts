@@ -1,6 +1,6 @@
 /** The status of IPAddressPools: the counts of addresses, conditions, and configuration warnings, which the API calls findings. */
 import { Deadline } from "#clock/mod.ts";
-import { type ConfigFinding, isFinding } from "#core/config/mod.ts";
+import { type ConfigFinding, isFinding, poolAnnotations } from "#core/config/mod.ts";
 import type { PoolUse } from "#core/ipam/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { familyNames } from "#core/net/mod.ts";
@@ -14,6 +14,8 @@ import { PoolAnnotations } from "./pool_annotations.ts";
 
 /** Changes within this time become one write for each pool. */
 const coalesceMs = 500;
+/** Users end a reservation by editing this annotation. The others belong to the controller alone, which restores them at once. */
+const { recorded } = poolAnnotations;
 
 /** Writes counters, conditions and findings to the status of each IPAddressPool, and the annotations that store its state. */
 export function writePoolStatus(context: Context, recorder: Pick<EventRecorder, "record">): void {
@@ -30,6 +32,9 @@ export function writePoolStatus(context: Context, recorder: Pick<EventRecorder, 
   const writing = new Deadline(clock, signal, () => {
     const readyOf = readyStatusOf(state);
     const findingsOf = Map.groupBy(networkFindings(state), ({ name }) => name);
+    const read = new Map(
+      state.configuration?.resources.pools.map(({ metadata }) => [metadata.name, metadata]),
+    );
     objects.setAll(
       [...caches.pools.values()].flatMap((object) => {
         const { name } = object.metadata;
@@ -39,7 +44,8 @@ export function writePoolStatus(context: Context, recorder: Pick<EventRecorder, 
         const conditions = [...counted.conditions, ...(ready?.conditions ?? [])];
         const stored = findingsOf.get(name)?.slice(0, storedMax).map(toStored);
         const status = { ...counted, ...ready, conditions, ...(stored && { findings: stored }) };
-        return [[name, { status, annotations: use && annotations.of(object, use.pool) }] as const];
+        const basedOn = { [recorded.name]: read.get(name)?.annotations?.[recorded.name] };
+        return [[name, { status, annotations: use && annotations.of(object, use.pool), basedOn }] as const];
       }),
     );
   });

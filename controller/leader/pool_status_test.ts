@@ -64,6 +64,28 @@ describe("writePoolStatus()", () => {
     expect(object().metadata.annotations).toEqual({ theirs: "1" });
   });
 
+  test("a user ends the reservation of a deleted Service by removing its line", async () => {
+    const { client, clock, cluster, object } = await start();
+    for (const name of ["game", "shop"])
+      cluster.service(name, { annotations: { "metallb.io/reserve": "true" } });
+    const pass = async (ms) => {
+      for (let passed = 0; passed < ms; passed += 100) {
+        await clock.advance(100);
+        await new Promise(setImmediate);
+      }
+    };
+    await pass(1_500);
+    for (const name of ["game", "shop"]) cluster.send({ type: "service", service: `default/${name}` });
+    await pass(1_500);
+    const annotations = { [annotation]: "default/shop=192.0.2.2" };
+    client.put(resources.ipAddressPools, { ...object(), metadata: { ...object().metadata, annotations } });
+    await pass(3_000);
+    expect([object().metadata.annotations, object().status.withheld]).toEqual([
+      annotations,
+      { reservedIPv4: 1 },
+    ]);
+  });
+
   test("stored values are not written again, and outdated ones are removed", async () => {
     const { client, clock, cluster, object } = await start({
       status: { ...poolStatus(use(11n, 0)), withheld: { coolingIPv4: 1 } },

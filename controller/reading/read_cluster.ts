@@ -15,6 +15,7 @@ import {
   watchForController,
   whenAllocatable,
 } from "#k8s/mod.ts";
+import { readAddressRecord } from "../address_record.ts";
 import { Configuration } from "../configuration.ts";
 import type { Context } from "../context.ts";
 import { EventLoop } from "../event_loop.ts";
@@ -127,6 +128,7 @@ async function load(context: Context, limitMs: number): Promise<Loaded> {
     caches.speakers.whenAnswered(),
     watchOwnPods(context, limitMs / 2),
   ]);
+  for (const { text = "" } of caches.addressRecord.values()) readAddressRecord(context, text);
   new Configuration(context).start("standby");
   loop.send({ type: "role", role: "leader" });
   return loadSpeakers(context, speakerObjects);

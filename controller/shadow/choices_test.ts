@@ -39,6 +39,11 @@ describe("otherChoices()", () => {
     ]);
   });
 
+  test("takes the lowest free address as MetalLB does, although another Service had it before", () => {
+    const reused = [holder("old", "10.0.1.1", "a"), holder("new", "10.0.1.0", "a")];
+    expect(otherChoices({ ...facts, services: reused }, new Set(["default/new"]))).toEqual([]);
+  });
+
   test("reports nothing for the same choice, for a requested address, and without a new address", () => {
     const same = [services[0] ?? serviceOf(), holder("new", "10.0.1.1", "a")];
     expect(otherChoices({ ...facts, services: same }, new Set(["default/new"]))).toEqual([]);

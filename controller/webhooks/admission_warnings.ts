@@ -95,9 +95,7 @@ function addressWarnings(prediction: Prediction, pool: string, { addresses, unkn
     if (after.length === 0) return "waiting";
     return after.length < before.length ? "reduced" : "moved";
   });
-  const doubts = unknown.filter(
-    ({ code }) => code === "predict.cool-down" || code === "predict.from-network",
-  );
+  const doubts = unknown.filter(({ code }) => code === "predict.from-network");
   return [
     ...byReason("will be left without an address", waiting),
     ...byReason("will have fewer addresses", reduced),

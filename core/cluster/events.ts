@@ -1,6 +1,6 @@
 /** The events that change the cluster state, and the description of what one event has changed. */
 import type { ConfigFinding } from "#core/config/mod.ts";
-import type { Decision, EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
+import type { Decision, EndpointView, NodeView, Remembered, ServiceView } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
@@ -42,6 +42,8 @@ export type ClusterEvent =
   | { readonly type: "configuration"; readonly configuration: ValidatedConfiguration }
   /** The configuration warnings that are stored in the status of a pool. */
   | { readonly type: "storedFindings"; readonly pool: string; readonly findings: readonly ConfigFinding[] }
+  /** The stored record of who has, or had last, each address. */
+  | { readonly type: "addressRecord"; readonly entries: readonly Remembered[] }
   /** The first list of every kind is complete. A leader allocates addresses, and a standby takes them from the Services' status. */
   | { readonly type: "role"; readonly role: "leader" | "standby" }
   /** Another program keeps undoing what the controller writes to the Service. Without `why`, it has stopped doing so. */

@@ -1,6 +1,6 @@
 /*
  * Collects the addresses of the network's own devices, which automatic allocation skips: the nodes' default gateways, the addresses on
- * the nodes' interfaces, and the routers that the configuration names.
+ * the nodes' interfaces, the addresses that their subnets keep for themselves, and the routers that the configuration names.
  *
  * Allocation never waits for a speaker, so it uses whatever is known. A node's last report stays valid until its next one, also while
  * its speaker is replaced or cannot be read.
@@ -8,7 +8,15 @@
 import type { Config } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { NetworkAddresses, NodeView } from "#core/ipam/mod.ts";
-import { type IpAddress, parseAddresses } from "#core/net/mod.ts";
+import {
+  formatAddress,
+  type IpAddress,
+  isInPrefixes,
+  type Prefix,
+  parseAddresses,
+  parsePrefix,
+  prefixToRange,
+} from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerState } from "./shapes/mod.ts";
 
@@ -56,7 +64,8 @@ export class KnownNetwork {
   readonly #internalIPs = new Source();
   readonly #onInterfaces = new Source();
   readonly #gateways = new Source();
-  readonly #sources = [this.#internalIPs, this.#onInterfaces, this.#gateways];
+  readonly #edges = new Source();
+  readonly #sources = [this.#internalIPs, this.#onInterfaces, this.#gateways, this.#edges];
 
   /** Without a view, the Node has been deleted. */
   setNode(name: string, view: NodeView | undefined, now: SteadyMs): void {
@@ -65,7 +74,12 @@ export class KnownNetwork {
   }
 
   setReport(
-    { node, interfaces = [], gateways = [] }: Pick<SpeakerState, "node" | "interfaces" | "gateways">,
+    {
+      node,
+      interfaces = [],
+      gateways = [],
+      facts,
+    }: Pick<SpeakerState, "node" | "interfaces" | "gateways" | "facts">,
     now: SteadyMs,
   ): void {
     const own = interfaces.flatMap(({ name, addresses }) =>
@@ -73,6 +87,16 @@ export class KnownNetwork {
     );
     if (this.#onInterfaces.set(node, own, now)) this.revision++;
     if (this.#gateways.set(node, gateways, now)) this.revision++;
+    // A route to a link is no subnet, and all its addresses can work.
+    const subnets = (facts?.interfaces ?? [])
+      .flatMap(({ connected }) => connected.flatMap((text) => parsePrefix(text) ?? []))
+      .filter((subnet) => own.some((address) => isInPrefixes(address, [subnet])));
+    if (this.#edges.set(node, subnets.flatMap(edgesOf).map(formatAddress), now)) this.revision++;
+  }
+
+  /** The addresses that no host can have in the nodes' subnets. */
+  edges(): IpAddress[] {
+    return this.#edges.all();
   }
 
   nextDeadline(): SteadyMs {
@@ -94,8 +118,19 @@ export class KnownNetwork {
       hosts: [
         ...this.#internalIPs.all(),
         ...this.#onInterfaces.all(),
+        ...this.edges(),
         ...peers.flatMap(({ peerAddress }) => peerAddress ?? []),
       ],
     };
   }
+}
+
+/**
+ * Returns an IPv4 subnet's network and broadcast address, or an IPv6 subnet's subnet-router anycast address (RFC 4291, 2.6.1). A
+ * point-to-point subnet has none of them (RFC 3021, RFC 6164).
+ */
+function edgesOf(subnet: Prefix): IpAddress[] {
+  const { first, last } = prefixToRange(subnet);
+  if (last.value - first.value < 2n) return [];
+  return first.family === "ipv4" ? [first, last] : [first];
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { configOf, TestCluster } from "./testing/mod.ts";
+import { configOf, facts, TestCluster } from "./testing/mod.ts";
 
 const pool = (...addresses: string[]) => configOf("IPAddressPool", "lan", { addresses });
 const lan = pool("192.0.2.1-192.0.2.3");
@@ -99,4 +99,25 @@ test("it does not get one that moves to another node, or whose speaker is away",
 
 test("the addresses of a deleted Node become free", () => {
   expect(addressOf(exhausted().send({ type: "node", name: "node1" }).pass(60_000))).toBe("192.0.2.1");
+});
+
+const inSubnet = (address: string, ...connected: string[]) => ({
+  ...on("eth0", address),
+  facts: { ...facts(), interfaces: [{ name: "eth0", connected }] },
+});
+
+test.each([
+  ["the network address", "192.0.2.64-192.0.2.65", inSubnet("192.0.2.70", "192.0.2.64/26"), "192.0.2.65"],
+  [
+    "the broadcast address",
+    "192.0.2.127-192.0.2.128",
+    inSubnet("192.0.2.70", "192.0.2.64/26"),
+    "192.0.2.128",
+  ],
+  ["the anycast address", "fd00:1::/125", inSubnet("fd00:1::11", "fd00:1::/64"), "fd00:1::1"],
+  ["nothing in a /31", "192.0.2.0-192.0.2.2", inSubnet("192.0.2.1", "192.0.2.0/31"), "192.0.2.0"],
+  ["nothing in a route to the link", "192.0.2.8/29", inSubnet("10.0.0.1", "192.0.2.8/29"), "192.0.2.8"],
+])("allocation skips %s of the nodes' subnet", (_, range, report, expected) => {
+  const family = range.includes(":") ? { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] } : {};
+  expect(addressOf(leading(pool(range)).speaker("node1", report).service("web", family))).toBe(expected);
 });

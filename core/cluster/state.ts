@@ -18,6 +18,7 @@ import {
   ServiceAllocations,
   type ServiceView,
 } from "#core/ipam/mod.ts";
+import type { IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { Cell, Index, Table } from "#core/table/mod.ts";
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
@@ -149,6 +150,7 @@ const allocationEvents: ReadonlySet<ClusterEvent["type"]> = new Set([
   "service",
   "namespace",
   "configuration",
+  "addressRecord",
   "role",
 ] as const);
 
@@ -234,6 +236,11 @@ export class ClusterState {
 
   get allocations(): ServiceAllocations {
     return this.#index.read(this.#allocations);
+  }
+
+  /** The addresses that no host can have in the nodes' subnets, such as the broadcast address. */
+  get subnetEdges(): IpAddress[] {
+    return this.#index.read(this.#network).edges();
   }
 
   get groups(): AddressGroups {
@@ -422,6 +429,9 @@ export class ClusterState {
         ];
         return { decisions, areFactsChanged: true };
       }
+      case "addressRecord":
+        this.#index.changed();
+        return { decisions: allocations.remember(event.entries) };
       case "storedFindings":
         this.storedFindings.put(event.pool, event.findings.length > 0 ? event.findings : undefined);
         return {};

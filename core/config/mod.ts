@@ -68,7 +68,7 @@ export { parseRange } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
 export { bgpAdvertisementsOf, isSentTo, peersOfPool } from "./return_peers.ts";
 export { disagreement } from "./route_settings.ts";
-export { matchesAnySelector, matchesSelector } from "./selector.ts";
+export { matchesAnySelector, matchesSelector, servesNamespace } from "./selector.ts";
 export { readStored, textsOf } from "./stored_json.ts";
 export type * from "./types.ts";
 export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";

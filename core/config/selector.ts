@@ -1,4 +1,4 @@
-import type { LabelSelector } from "./types.ts";
+import type { LabelSelector, Pool } from "./types.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -35,4 +35,18 @@ export function matchesAnySelector(selectors: readonly LabelSelector[], labels: 
 /** Labels come from outside, so a key such as "constructor" must not find Object.prototype. */
 function labelOf(labels: Labels, key: string): string | undefined {
   return Object.hasOwn(labels, key) ? labels[key] : undefined;
+}
+
+/** Whether `serviceAllocation` admits the namespace. Without labels, as for an unknown namespace, no selector matches. */
+export function servesNamespace(
+  { serviceAllocation }: Pool,
+  name: string,
+  labels: Readonly<Record<string, string>> | undefined,
+): boolean {
+  const { namespaces = [], namespaceSelectors = [] } = serviceAllocation ?? {};
+  return (
+    (namespaces.length === 0 && namespaceSelectors.length === 0) ||
+    namespaces.includes(name) ||
+    (labels !== undefined && namespaceSelectors.some((selector) => matchesSelector(selector, labels)))
+  );
 }

@@ -104,6 +104,7 @@ export function isServicesOwn({ code, why }: Pick<Outage, "code" | "why">): bool
 const missingKinds: Partial<Record<Detected["code"], readonly Subject["kind"][]>> = {
   "lint.pool-unadvertised": ["L2Advertisement", "BGPAdvertisement"],
   "service.pending": ["IPAddressPool"],
+  "service.address-lost": ["IPAddressPool"],
 };
 
 /** A subject that is equal for all Services that select the same Pods. */

@@ -23,7 +23,7 @@ export interface Holding {
   readonly addresses: AddressUse[];
 }
 
-/** An address that is not simply free: it is held, reserved or cooling down. */
+/** An address that is not simply free: it is held, reserved, or was released by a Service that may come back. */
 export interface AddressUse {
   readonly address: IpAddress;
   readonly text: AddressText;
@@ -37,21 +37,15 @@ export interface AddressUse {
   ports: Map<string, Holding> | undefined;
   /** Services for which it is reserved. The list is empty if the network occupies the address (occupied.ts). */
   reservedFor: readonly string[] | undefined;
-  /**
-   * The last holder, which can have it again at once while others wait. Never set together with holders or a
-   * reservation.
-   */
-  cooling: Cooling | undefined;
-}
-
-export interface Cooling {
-  readonly service: string;
-  readonly freedAtMs: SteadyMs;
+  /** When the last holder released it (address_memory.ts). It is undefined while the address has holders. */
+  releasedAt: SteadyMs | undefined;
+  /** Only its last holders can have it for now. It is never set together with holders or a reservation. */
+  isCooling: boolean;
 }
 
 /**
  * One range of a pool, with a record for each address that is not free. Free addresses have no record: every address
- * from the frontier on is free unless it has one, and below it those that were released. So finding the lowest free one
+ * from the frontier on is free unless it has one, and below it those that have lost theirs. So finding the lowest free one
  * costs at most O(log n), in a /64 as in a /28.
  */
 export class AddressBlock {
@@ -131,8 +125,10 @@ export class AddressBlock {
   }
 
   lowestFree(): bigint | undefined {
-    const released = this.#givenBack.leastThat((value) => !this.#records.has(value) && !this.excludes(value));
-    if (released !== undefined) return released;
+    const givenBack = this.#givenBack.leastThat(
+      (value) => !this.#records.has(value) && !this.excludes(value),
+    );
+    if (givenBack !== undefined) return givenBack;
     const last = this.range.last.value;
     while (this.#frontier <= last) {
       const exclusion = this.#excluded.length > 0 ? this.#exclusionAt(this.#frontier) : undefined;
@@ -190,12 +186,22 @@ export class AddressBlock {
     }
   }
 
-  cool(record: AddressUse, cooling: Cooling | undefined): void {
-    if (cooling && !record.cooling) this.#coolingCount++;
-    if (!cooling && record.cooling) this.#coolingCount--;
-    record.cooling = cooling;
-    if (cooling) this.#records.set(record.address.value, record);
-    else this.#forgetFree(record);
+  /** With a time, the address joins the end of its pool's released addresses. Without one, it leaves them. */
+  setReleased(record: AddressUse, releasedAt: SteadyMs | undefined): void {
+    const released = this.pool.released[record.address.family];
+    record.releasedAt = releasedAt;
+    if (releasedAt === undefined) {
+      released.delete(record);
+      this.#forgetFree(record);
+    } else {
+      released.add(record);
+      this.#records.set(record.address.value, record);
+    }
+  }
+
+  cool(record: AddressUse, isCooling: boolean): void {
+    this.#coolingCount += Number(isCooling) - Number(record.isCooling);
+    record.isCooling = isCooling;
   }
 
   share(value: bigint, sharing: Sharing): void {
@@ -225,8 +231,8 @@ export class AddressBlock {
     this.#shared.get(this.#sharedAs.get(value) ?? "")?.open(value);
   }
 
-  #forgetFree({ address: { value }, holdings, reservedFor, cooling }: AddressUse): void {
-    if (holdings.length > 0 || reservedFor || cooling) return;
+  #forgetFree({ address: { value }, holdings, reservedFor, releasedAt }: AddressUse): void {
+    if (holdings.length > 0 || reservedFor || releasedAt !== undefined) return;
     this.#records.delete(value);
     if (value < this.#frontier) this.#givenBack.add(value);
     this.pool.reopen(this);

@@ -1,5 +1,6 @@
 import { type AddressRange, type IpAddress, rangeSize } from "#core/net/mod.ts";
 import type { AddressBlock, AddressUse } from "./address_block.ts";
+import { coolsUntil } from "./address_memory.ts";
 import type { AddressCell } from "./types.ts";
 
 /**
@@ -46,9 +47,9 @@ function cellsOf(block: AddressBlock, size: bigint): AddressCell[] {
     const to = from + size - 1n < last.value ? from + size - 1n : last.value;
     const address = (value: bigint): IpAddress => ({ family: first.family, value });
     const record = size === 1n ? block.at(from) : undefined;
-    const { reservedFor, cooling } = record ?? {};
+    const reservedFor = record?.reservedFor;
     const holder = record?.holdings[0]?.service;
-    const coolsUntilMs = cooling && cooling.freedAtMs + block.pool.reuseAfterMs;
+    const coolsUntilMs = record?.isCooling ? coolsUntil(record) : undefined;
     return {
       first: address(from),
       last: address(to),
@@ -68,5 +69,5 @@ function stateOf(block: AddressBlock, value: bigint, record: AddressUse | undefi
   if (block.excludes(value)) return "excluded";
   if (block.avoids(value)) return "avoided";
   if (record?.reservedFor) return "reserved";
-  return record?.cooling ? "cooling" : "free";
+  return record?.isCooling ? "cooling" : "free";
 }

@@ -16,7 +16,6 @@ import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressUse } from "./address_block.ts";
 import { addressMap } from "./address_map.ts";
-import { CoolDown } from "./cool_down.ts";
 import { Ledger } from "./ledger.ts";
 import { replacePools } from "./pool_change.ts";
 import type { PoolState } from "./pool_state.ts";
@@ -48,10 +47,14 @@ import type {
   Sharing,
 } from "./types.ts";
 
+type AddressRecord = Readonly<Pick<Ledger, "remembered" | "remember" | "memory">>;
+
 export class Allocator {
-  readonly #coolDown = new CoolDown();
-  readonly #ledger = new Ledger(this.#coolDown);
+  readonly #ledger = new Ledger();
   readonly reservations = new Reservations(this.#ledger);
+  /** Who has, or had last, each address. */
+  readonly record: AddressRecord = this.#ledger;
+  readonly #claims = { ledger: this.#ledger, reservations: this.reservations };
   readonly #pools = new Map<string, PoolState>();
   #order: { pinned: PoolState[]; unpinned: PoolState[] } = { pinned: [], unpinned: [] };
   #heldPools: ReadonlySet<string> = new Set();
@@ -74,7 +77,7 @@ export class Allocator {
     this.#heldPools = heldPools;
     this.#order = inOrder(this.#pools.values());
     if (!change.changed) return { ...change, changed };
-    this.#coolDown.rehome((address) => this.#ledger.blockOf(address));
+    this.#ledger.memory.placeAll();
     const touched = new Set([...change.touched, ...this.reservations.declare(pools)]);
     return { ...change, touched, changed };
   }
@@ -93,10 +96,12 @@ export class Allocator {
 
   /** Why the claimant may not use an address of a pool as an external IP. */
   externalRefusal(claimant: Claimant, address: IpAddress): Reason | undefined {
-    const pool = this.#ledger.blockOf(address)?.pool;
-    const { namespace } = claimant;
-    const isShutOut = pool?.namespaces?.limit(namespace) === 0;
-    return isShutOut ? pool?.overQuota(namespace).why : this.#refusalOfNew(address, claimant);
+    return this.poolRefusal(claimant, address) ?? this.#refusalOfNew(address, claimant);
+  }
+
+  /** Why the claimant may not use the pool of the address at all. */
+  poolRefusal(claimant: Claimant, address: IpAddress): Reason | undefined {
+    return this.#ledger.blockOf(address)?.pool.shutsOut(claimant)?.why;
   }
 
   pool(name: string | undefined): Pool | undefined {
@@ -110,7 +115,7 @@ export class Allocator {
   /** The pools in which {@link allocate} would succeed, or wait for a lease, if it named them. Nothing is taken. */
   poolsFor(claimant: Claimant, families: FamilyDemand): string[] {
     const serves = (state: PoolState): boolean => {
-      const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, state.pool.name);
+      const own = ownAddresses(claimant, families, state.pool.name, this.#claims);
       const search: Search = { trace: [], open: [] };
       return (choose([state], "by name", claimant, families, search, own) ?? search.awaited) !== undefined;
     };
@@ -141,11 +146,11 @@ export class Allocator {
 
   /** Sets the current time, in epoch milliseconds, and ends the cool-downs that are over. */
   tick(now: SteadyMs): Opening[] {
-    return this.#coolDown.tick(now).map(({ address, pool }) => ({ address, pool }));
+    return this.#ledger.memory.tick(now).map(({ address, pool }) => ({ address, pool }));
   }
 
   nextDeadline(): SteadyMs {
-    return this.#coolDown.nextDeadline();
+    return this.#ledger.memory.nextDeadline();
   }
 
   /** Why a holder keeps an address that it would not get now: excluded, reserved for others, or in no pool. */
@@ -163,11 +168,21 @@ export class Allocator {
     return this.#ledger.blockOf(address)?.at(address.value)?.reservedFor ?? [];
   }
 
-  /** Claimants with the same request and the same key get the same result: reservations, cool-downs and quotas differ. */
+  /** Claimants with the same request and the same key get the same result: reservations, former addresses and quotas differ. */
   claimantKey({ service, namespace }: Claimant): string {
-    const isKnown = this.reservations.of(service).length > 0 || this.#coolDown.of(service) !== undefined;
+    const isKnown = this.reservations.of(service).length > 0 || this.formerAddresses(service).length > 0;
     if (isKnown) return service;
     return this.#pools.values().some((pool) => pool.namespaces) ? namespace : "";
+  }
+
+  /** The addresses that the Service had last, as far as a pool has them now. */
+  formerAddresses(service: string): IpAddress[] {
+    return this.#ledger.memory.of(service).flatMap(({ address }) => (this.poolOf(address) ? address : []));
+  }
+
+  /** Whether {@link allocate} would give the claimant an address that is reserved for it, or that it had last. */
+  hasOwnAddress(claimant: Claimant, families: FamilyDemand, poolName?: string): boolean {
+    return ownAddresses(claimant, families, poolName, this.#claims).size > 0;
   }
 
   get hasPools(): boolean {
@@ -223,7 +238,7 @@ export class Allocator {
   }
 
   /**
-   * Allocates the lowest free addresses of the first pool that serves the claimant; `poolName` selects one pool, even
+   * Allocates the next addresses of the first pool that serves the claimant; `poolName` selects one pool, even
    * without autoAssign.
    */
   allocate(claimant: Claimant, families: FamilyDemand, poolName?: string): Allocation | Refusal {
@@ -237,7 +252,7 @@ export class Allocator {
     families: FamilyDemand,
     poolName?: string,
   ): (Choice & Pick<Search, "trace">) | Refusal {
-    const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, poolName);
+    const own = ownAddresses(claimant, families, poolName, this.#claims);
     if (own.size > 0) {
       const search: Search = { trace: [], open: [] };
       const choice = choose([...own.keys()], "by name", claimant, families, search, own);
@@ -304,7 +319,7 @@ export class Allocator {
   exchange(requests: readonly ExchangeRequest[]): Opening[] | undefined {
     const before = requests.map(({ claimant }) => this.#ledger.snapshot(claimant.service));
     const releaseAll = () =>
-      requests.flatMap(({ claimant }) => this.release(claimant.service, { coolDown: false }));
+      requests.flatMap(({ claimant }) => this.release(claimant.service, { isTentative: true }));
     const openings = releaseAll();
     const isMet = ({ claimant, addresses, pool }: ExchangeRequest) =>
       !("why" in this.allocateExactly(claimant, addresses, pool));
@@ -364,16 +379,16 @@ export class Allocator {
       waitsFor: { pools: first ? [first.pool] : [], addresses: [] },
     });
     if (!pool) return refuse(reason("pool.held", { pool: first?.pool ?? "" }));
-    const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, first?.pool);
+    const own = ownAddresses(claimant, { primary: family }, first?.pool, this.#claims);
     const unused = own.get(pool)?.filter((each) => !held.includes(each));
-    const found = pool.lowest(family, claimant, 0, unused);
+    const found = pool.next(family, claimant, 0, unused);
     if (!found) return refuse(pool.lack(family, claimant).why);
     return { pool, addresses: [...held, found].map(({ address }) => address) };
   }
 
-  /** The addresses cool down if their pool has a cool-down, unless `coolDown` is false. */
-  release(service: string, { coolDown = true } = {}): readonly Opening[] {
-    return this.#ledger.release(service, { coolDown });
+  /** The Service is remembered as the addresses' last holder, unless the release `isTentative`. */
+  release(service: string, { isTentative = false } = {}): readonly Opening[] {
+    return this.#ledger.release(service, { isTentative });
   }
 
   /** The addresses of the Service in the order of its status. The list is live, so copy it to keep it. */
@@ -421,12 +436,25 @@ export class Allocator {
     added = addresses,
   ): Allocation {
     const { service, sharing } = claimant;
+    for (const address of added) trace.push(...this.#pastOf(address, service));
     const openings = this.#ledger.assign(service, sharing, addresses);
     const { name } = pool.pool;
     // A shared address has room for other Services with the same key.
     if (sharing.key !== "") openings.push(...added.map((address) => ({ address, pool: name })));
     trace.push(pool.step("chosen", "pool.chosen"));
     return { addresses, pool: name, trace, openings };
+  }
+
+  /** Returns the step that says who had the address before this Service takes it, if anybody had. */
+  #pastOf(taken: IpAddress, service: string): TraceStep[] {
+    const past = this.#ledger.memory.at(taken);
+    const isOwn = past?.services.includes(service);
+    if (!past || !(isOwn || past.releasedAt !== undefined)) return [];
+    const address = formatAddress(taken);
+    const why = isOwn
+      ? reason("address.former", { address })
+      : reason("address.reused", { address, service: past.services.join(", ") });
+    return [{ stage: "address", subject: address, verdict: "noted", why }];
   }
 
   /** All pools, in the order in which they are tried. */

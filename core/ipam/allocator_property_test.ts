@@ -4,9 +4,11 @@ import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import { Allocator, type Sharing } from "./mod.ts";
 import { address, claimant, ipv4, isBuggy, pool, show } from "./testing/fixtures.ts";
 
-/** MetalLB's method: check each address of every range, from the start, for whether it is free or can be shared. */
+/** Checks each address of every range for whether it is free or can be shared, and keeps a plain list of releases. */
 class LinearModel {
   readonly holders = new Map<string, Map<string, Sharing>>();
+  /** The Services that have left each address, the oldest release first. */
+  readonly former = new Map<string, string[]>();
 
   mayTake(text: string, service: string, sharing: Sharing): boolean {
     const others = [...(this.holders.get(text) ?? [])].filter(([name]) => name !== service);
@@ -19,20 +21,30 @@ class LinearModel {
     );
   }
 
-  lowest(addresses: readonly IpAddress[], service: string, sharing: Sharing): string | undefined {
-    return addresses.map(formatAddress).find((text) => this.mayTake(text, service, sharing));
+  next(addresses: readonly IpAddress[], service: string, sharing: Sharing): string | undefined {
+    const possible = addresses.map(formatAddress).filter((text) => this.mayTake(text, service, sharing));
+    const left = [...this.former.keys()].filter((text) => possible.includes(text));
+    const own = left.findLast((text) => this.former.get(text)?.includes(service));
+    return own ?? possible.find((text) => this.holders.has(text) || !this.former.has(text)) ?? left[0];
   }
 
   take(text: string, service: string, sharing: Sharing): void {
-    const holders = this.holders.get(text) ?? new Map<string, Sharing>();
-    this.holders.set(text, holders.set(service, sharing));
+    const former = this.former.get(text) ?? [];
+    const isSameGroup = this.holders.has(text) || former.includes(service);
+    this.#remember(text, isSameGroup ? former.filter((each) => each !== service) : []);
+    this.holders.getOrInsert(text, new Map()).set(service, sharing);
   }
 
   release(service: string): void {
     for (const [text, holders] of this.holders) {
-      holders.delete(service);
+      if (holders.delete(service)) this.#remember(text, [...(this.former.get(text) ?? []), service]);
       if (holders.size === 0) this.holders.delete(text);
     }
+  }
+
+  #remember(text: string, services: string[]): void {
+    this.former.delete(text);
+    if (services.length > 0) this.former.set(text, services);
   }
 
   addressOf(service: string): string | undefined {
@@ -85,15 +97,15 @@ test("allocate() returns the same as a search through the whole pool, after any 
         if (each.do === "reshare") {
           if (had === undefined) continue;
           const isAllowed = model.mayTake(had, key, each.sharing);
-          model.release(key);
-          if (isAllowed) model.take(had, key, each.sharing);
+          if (isAllowed) model.holders.get(had)?.set(key, each.sharing);
+          else model.release(key);
           expect(allocator.adopt(who, [address(had)]).kept).toHaveLength(isAllowed ? 1 : 0);
           continue;
         }
         if (had !== undefined) continue;
         const asked = each.do === "exactly" ? addresses[each.at % addresses.length] : undefined;
         const candidates = asked ? [asked] : addresses;
-        const expected = model.lowest(candidates, key, each.sharing);
+        const expected = model.next(candidates, key, each.sharing);
         if (expected !== undefined) model.take(expected, key, each.sharing);
         const given = asked ? allocator.allocateExactly(who, [asked]) : allocator.allocate(who, ipv4);
         if (expected === undefined) expect("why" in given).toBe(true);

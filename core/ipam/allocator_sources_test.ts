@@ -38,7 +38,7 @@ function parsed(annotations: Record<string, string>, addresses: string[] = []): 
 describe("an external IP", () => {
   test("is kept from other Services until it is removed, also after a change of the pools", () => {
     const allocator = withPools();
-    allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"));
+    allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"), dns);
     allocator.setPools([pool("lan", lan)]);
     expect([allocator.reservations.hasExternal, allocator.reservations.externalUsers(one)]).toEqual([
       true,
@@ -58,7 +58,7 @@ describe("an external IP", () => {
   test("stays with the Service that had the address before", () => {
     const allocator = withPools(pool("lan", lan));
     allocator.allocate(web, ipv4);
-    allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"));
+    allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"), dns);
     expect(allocator.holdingOf(web.service).map((part) => allocator.grace(part, web.service))).toEqual([
       "external.kept",
     ]);

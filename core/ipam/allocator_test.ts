@@ -16,16 +16,16 @@ import {
 } from "./testing/fixtures.ts";
 
 describe("allocate()", () => {
-  test("allocates the lowest free address, and a released one before any above it", () => {
+  test("allocates the lowest unused address, and then the one that was released longest ago", () => {
     const allocator = withPools(pool("a", ["10.0.0.0/30"]));
     const give = (name: string) => show(allocator.allocate(claimant(name), ipv4));
     expect(["a", "b", "c"].map(give)).toEqual(["a: 10.0.0.0", "a: 10.0.0.1", "a: 10.0.0.2"]);
     allocator.release("default/b");
     allocator.release("default/a");
     expect(["d", "e", "f", "g"].map(give)).toEqual([
-      "a: 10.0.0.0",
-      "a: 10.0.0.1",
       "a: 10.0.0.3",
+      "a: 10.0.0.1",
+      "a: 10.0.0.0",
       'pool "a" has no free IPv4 address: 4 of 4 are in use',
     ]);
   });
@@ -35,7 +35,8 @@ describe("allocate()", () => {
     const given = ["a", "b", "c"].map((name) => show(allocator.allocate(claimant(name), ipv4)));
     expect(given).toEqual(["a: 10.0.0.8", "a: 10.0.0.9", "a: 10.0.0.0"]);
     allocator.release("default/b");
-    expect(show(allocator.allocate(claimant("d"), ipv4))).toBe("a: 10.0.0.9");
+    expect(show(allocator.allocate(claimant("d"), ipv4))).toBe("a: 10.0.0.1");
+    expect(show(allocator.allocate(claimant("e"), ipv4))).toBe("a: 10.0.0.9");
   });
 
   test("skips an address that was requested by name, and allocates it after its release", () => {
@@ -44,7 +45,8 @@ describe("allocate()", () => {
     expect(show(allocator.allocate(claimant("a"), ipv4))).toBe("a: 10.0.0.0");
     expect(show(allocator.allocate(claimant("b"), ipv4))).toBe("a: 10.0.0.2");
     allocator.release("default/pinned");
-    expect(show(allocator.allocate(claimant("c"), ipv4))).toBe("a: 10.0.0.1");
+    expect(show(allocator.allocate(claimant("c"), ipv4))).toBe("a: 10.0.0.3");
+    expect(show(allocator.allocate(claimant("d"), ipv4))).toBe("a: 10.0.0.1");
   });
 
   test("leaves .0 and .255 out under avoidBuggyIPs, and does not count them", () => {

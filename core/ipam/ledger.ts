@@ -16,8 +16,9 @@ import {
   rangeContains,
   sameAddress,
 } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressBlock, AddressUse, Holding } from "./address_block.ts";
-import type { CoolDown } from "./cool_down.ts";
+import { AddressMemory, type Remembered } from "./address_memory.ts";
 import { mayAllShare, notShared } from "./sharing.ts";
 import type { Opening, Sharing } from "./types.ts";
 
@@ -27,11 +28,7 @@ export class Ledger {
   readonly orphans = new Map<string, AddressUse>();
   /** Ascending. */
   #blocks: readonly AddressBlock[] = [];
-  readonly #coolDown: CoolDown;
-
-  constructor(coolDown: CoolDown) {
-    this.#coolDown = coolDown;
-  }
+  readonly memory = new AddressMemory((address) => this.#recordInPool(address));
 
   /** None overlaps another. The caller then moves the addresses of the blocks that are gone. */
   setBlocks(blocks: readonly AddressBlock[]): void {
@@ -60,30 +57,28 @@ export class Ledger {
 
   /** Reserves the address for these Services; undefined ends the reservation. */
   reserve(address: IpAddress, services: readonly string[] | undefined): void {
-    const block = this.blockOf(address);
-    if (!block) return;
-    const record = block.at(address.value) ?? (services && newRecord(address, block, block.pool.name));
+    const record = this.#recordInPool(address);
     if (!record) return;
-    if (record.cooling && services) this.#coolDown.end(record);
-    if (services || record.reservedFor) block.reserve(record, services);
+    if (services) this.memory.endCoolDown(record);
+    if (services || record.reservedFor) record.block?.reserve(record, services);
   }
 
   /**
-   * Sets the addresses that the Service holds, in this order. `orphanPool` is the pool of those in no block. Released
-   * addresses cool down if the pool has a cool-down, unless `coolDown` is false.
+   * Sets the addresses that the Service holds, in this order. `orphanPool` is the pool of those in no block. The memory
+   * learns of the released addresses, unless the release `isTentative`.
    */
   assign(
     service: string,
     sharing: Sharing,
     addresses: readonly IpAddress[],
-    { orphanPool = "", coolDown = true }: { orphanPool?: string; coolDown?: boolean } = {},
+    { orphanPool = "", isTentative = false }: { orphanPool?: string; isTentative?: boolean } = {},
   ): Opening[] {
     const openings: Opening[] = [];
     const holding = this.holdings.getOrInsert(service, { service, sharing, addresses: [] });
     for (let at = holding.addresses.length - 1; at >= 0; at--) {
       const held = holding.addresses[at] as AddressUse;
       if (addresses.some((address) => sameAddress(address, held.address))) continue;
-      openings.push(this.#detach(held, holding, { coolDown }));
+      openings.push(this.#detach(held, holding, { isTentative }));
     }
     if (!isEqual(holding.sharing, sharing)) openings.push(...reshare(holding, sharing));
     for (const [at, address] of addresses.entries()) {
@@ -95,9 +90,9 @@ export class Ledger {
     return openings;
   }
 
-  release(service: string, { coolDown = true } = {}): Opening[] {
+  release(service: string, { isTentative = false } = {}): Opening[] {
     const holding = this.holdings.get(service);
-    return holding ? this.assign(service, holding.sharing, [], { coolDown }) : [];
+    return holding ? this.assign(service, holding.sharing, [], { isTentative }) : [];
   }
 
   /**
@@ -113,7 +108,7 @@ export class Ledger {
     }
     const services = new Set([...uses].flatMap((use) => use.holdings.map(({ service }) => service)));
     const before = Array.from(services, (each) => this.snapshot(each, wantedBy(each)));
-    const openings = [...services].flatMap((each) => this.release(each, { coolDown: false }));
+    const openings = [...services].flatMap((each) => this.release(each, { isTentative: true }));
     for (const restore of before) restore();
     return openings;
   }
@@ -139,6 +134,43 @@ export class Ledger {
     for (const holding of record.holdings) count(record, holding, 1);
   }
 
+  /** Who had each address last, the oldest release first, and then who has each address now. */
+  remembered(): Remembered[] {
+    const inUse = new Set<AddressUse>();
+    // A Service's first address comes last, because the latest of its former addresses is the first that it gets back.
+    for (const service of [...this.holdings.keys()].sort())
+      for (const record of this.holdings.get(service)?.addresses.toReversed() ?? []) inUse.add(record);
+    const released = this.memory.all().filter(({ releasedAt }) => releasedAt !== undefined);
+    const held = inUse.values().map(({ address, holdings }) => {
+      const services = [
+        ...holdings.map(({ service }) => service),
+        ...(this.memory.at(address)?.services ?? []),
+      ];
+      return { address, services: services.sort(), releasedAt: undefined };
+    });
+    return [...released, ...held];
+  }
+
+  /**
+   * Replaces the memory by what {@link remembered} has returned in another process, or in another cluster. An address that was in use there, and is not
+   * here, counts as released `now`. Nothing is learnt about an address that other Services hold here.
+   */
+  remember(entries: readonly Remembered[], now: SteadyMs): void {
+    const learnt = entries.flatMap((entry) => {
+      const holders = this.heldAt(entry.address)?.holdings.map(({ service }) => service);
+      if (!holders) return { ...entry, releasedAt: entry.releasedAt ?? now };
+      const services = entry.services.filter((service) => !holders.includes(service));
+      const hasLeftOthers = services.length > 0 && services.length < entry.services.length;
+      return hasLeftOthers ? { address: entry.address, services, releasedAt: undefined } : [];
+    });
+    this.memory.replace(learnt);
+  }
+
+  #recordInPool(address: IpAddress): AddressUse | undefined {
+    const block = this.blockOf(address);
+    return block && (block.at(address.value) ?? newRecord(address, block, block.pool.name));
+  }
+
   /** The address counts as held, in its block or among the orphans. */
   #enter(record: AddressUse): void {
     if (!record.block) this.orphans.set(record.text, record);
@@ -157,26 +189,24 @@ export class Ledger {
       (block ? block.at(address.value) : this.orphans.get(formatAddress(address))) ??
       newRecord(address, block, block?.pool.name ?? orphanPool);
     assert(mayJoin(record, holding), "only Services with the same sharing key hold one address");
-    if (record.holdings.length === 0) {
-      if (record.cooling) this.#coolDown.end(record);
-      this.#enter(record);
-    }
+    if (record.holdings.length === 0) this.#enter(record);
     count(record, holding, 1);
     record.holdings.push(holding);
+    this.memory.taken(record, holding.service);
     holding.addresses.splice(at, 0, record);
     index(record, holding);
     // Other Services may now share an address that is reserved for this one, and searches have passed it before.
     if (record.reservedFor && holding.sharing.key !== "") block?.openShared(address.value);
   }
 
-  #detach(record: AddressUse, holding: Holding, { coolDown }: { coolDown: boolean }): Opening {
+  #detach(record: AddressUse, holding: Holding, { isTentative }: { isTentative: boolean }): Opening {
     assert(record.holdings.includes(holding), "a Service is among the holders of each of its addresses");
     unindex(record, holding);
     record.holdings.splice(record.holdings.indexOf(holding), 1);
     holding.addresses.splice(holding.addresses.indexOf(record), 1);
     count(record, holding, -1);
+    if (!isTentative) this.memory.released(record, holding.service);
     if (record.holdings.length === 0) {
-      if (record.block && coolDown) this.#coolDown.start(record, record.block, holding.service);
       record.block?.giveBack(record);
       this.#leave(record);
     }
@@ -201,7 +231,8 @@ function newRecord(address: IpAddress, block: AddressBlock | undefined, pool: st
     holdings: [],
     ports: undefined,
     reservedFor: undefined,
-    cooling: undefined,
+    releasedAt: undefined,
+    isCooling: false,
   };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Pools and the holders of their addresses: selection, families, sharing, and the reasons for a refusal.
  *
- * An {@link Allocator} allocates the lowest free address of the first pool that serves a Service, in O(log n) at any size
+ * An {@link Allocator} gives a Service its former address, or else the next one of the first pool that serves it, in O(log n) at any size
  * of pool. It never takes an address away by itself: only `release`, and `setPools` where no pool has the address.
  *
  * Pool annotations that extend MetalLB (`#core/config` PoolPolicy) are applied here: exclusions and the quota in the
@@ -17,8 +17,9 @@
  * allocator.release("shop/web"); // returns the addresses that are available now
  * ```
  */
+export type { Remembered } from "./address_memory.ts";
+export { addressRecord, formatAddressRecord, parseAddressRecord } from "./address_record.ts";
 export { Allocator } from "./allocator.ts";
-export { servesNamespace } from "./pool_state.ts";
 export { choosePrefix, restorePrefix } from "./prefix_choice.ts";
 export { hostNameOf } from "./service/dhcp_identity.ts";
 export { type DhcpReport, dhcpRecordsOf, dhcpSeedOf } from "./service/dhcp_records.ts";

@@ -123,21 +123,21 @@ describe("a cool-down", () => {
     return allocator;
   }
 
-  test("ends for all its addresses, and then the last holder has no claim", () => {
+  test("ends for all its addresses, and the last holder still gets its address back", () => {
     const allocator = released(withPolicy(cooling));
     expect(allocator.tick(1_000)).toHaveLength(2);
-    expect(give(allocator, "b")).toBe(1);
+    expect(["b", "x", "y", "z"].map((name) => give(allocator, name))).toEqual([2, 5, 6, 1]);
   });
 
   test("ends with a reservation, when the holder asks for its address, or with the annotation", () => {
     const allocator = released(withPolicy(cooling));
     allocator.reservations.record(reservation("default/x=10.0.0.1"));
     expect(give(allocator, "b", {}, 2)).toBe(2);
-    allocator.release("default/b", { coolDown: false });
+    allocator.release("default/b", { isTentative: true });
     expect(allocator.poolUse("p")?.cooling.ipv4).toBe(0);
     const edited = released(withPolicy(cooling));
     edited.setPools([withPolicy({})]);
-    expect(give(edited, "c")).toBe(1);
+    expect(give(edited, "c", {}, 1)).toBe(1);
   });
 
   test("goes on when the pool is renamed", () => {

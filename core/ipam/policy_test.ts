@@ -212,7 +212,9 @@ describe("reuse-after", () => {
     expect(allocator.nextDeadline()).toBe(30_000);
     allocator.setPools([pool("p", ["10.0.0.4/30"], waiting(30_000))]);
     expect(allocator.nextDeadline()).toBe(Infinity);
-    allocator.setPools([pool("p", ["10.0.0.0/29"])]);
+    allocator.setPools([pool("p", ["10.0.0.0/32"], waiting(30_000))]);
+    expect(allocator.nextDeadline()).toBe(30_000);
+    allocator.setPools([pool("p", ["10.0.0.0/32"])]);
     expect(give(allocator, "b")).toBe("p: 10.0.0.0");
   });
 
@@ -222,7 +224,7 @@ describe("reuse-after", () => {
     allocator.release("default/a");
     expect([give(allocator, "b"), give(allocator, "c")]).toEqual(["p: 10.0.0.0", "p: 10.0.0.2"]);
     allocator.tick(60_000);
-    expect(give(allocator, "d")).toBe("p: 10.0.0.1");
+    expect([give(allocator, "d"), give(allocator, "e")]).toEqual(["p: 10.0.0.3", "p: 10.0.0.1"]);
   });
 });
 
@@ -251,7 +253,7 @@ describe("quota-per-namespace", () => {
     ]);
     expect(show(allocator.allocateExactly(inTeam("3", "a"), [address("10.0.0.9")]))).toContain("at most 2");
     allocator.release("a/1");
-    expect(show(allocator.allocate(inTeam("3", "a"), ipv4))).toBe("p: 10.0.0.0");
+    expect(show(allocator.allocate(inTeam("3", "a"), ipv4))).toBe("p: 10.0.0.3");
   });
 
   test("refused Services try the next pool, and Services over the quota lose nothing", () => {

@@ -1,4 +1,4 @@
-import { limits, matchesAnySelector, matchesSelector, type Pool } from "#core/config/mod.ts";
+import { limits, matchesAnySelector, type Pool, servesNamespace } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type Family, familyNames, type IpAddress } from "#core/net/mod.ts";
 import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
@@ -35,6 +35,8 @@ export class PoolState {
   #lacks: Partial<Record<Family, { used: number; reserved: number; cooling: number; step: TraceStep }>> = {};
   /** The use of each namespace, which is tracked only if the pool has a quota. */
   namespaces: NamespaceUse | undefined;
+  /** The addresses that Services have released, the oldest release first. Their blocks do not count them as free. */
+  readonly released: Readonly<Record<Family, Set<AddressUse>>> = { ipv4: new Set(), ipv6: new Set() };
 
   constructor(pool: Pool) {
     this.pool = pool;
@@ -138,8 +140,11 @@ export class PoolState {
     return this.#blocks.some((block) => block.range.first.family === family);
   }
 
-  /** The first block in declared order with an address for the claimant, and the lowest such address in it. */
-  #lowestAny(family: Family, claimant: Claimant): { block: AddressBlock; value: bigint } | undefined {
+  /**
+   * Returns the lowest unused or shareable address of the first block that has one, in declared order. If there is none, it returns the
+   * address that was released longest ago.
+   */
+  #nextAny(family: Family, claimant: Claimant): { block: AddressBlock; value: bigint } | undefined {
     const mayShare = claimant.sharing.key !== "";
     for (let at = mayShare ? 0 : this.#open[family]; at < this.#blocks.length; at++) {
       const block = this.#blocks[at] as AddressBlock;
@@ -147,14 +152,17 @@ export class PoolState {
       if (value !== undefined) return { block, value };
       if (!mayShare) this.#open[family] = at + 1;
     }
+    for (const { block, address, reservedFor, isCooling } of this.released[family])
+      if (block && !reservedFor && !isCooling && !block.excludes(address.value))
+        return { block, value: address.value };
     return undefined;
   }
 
   /**
-   * The lowest address for the claimant within its namespace's quota, of which `spent` more addresses are already
+   * The next address for the claimant within its namespace's quota, of which `spent` more addresses are already
    * planned. If the quota is used up, it can still share an address that its namespace holds. Its `own` addresses come first.
    */
-  lowest(
+  next(
     family: Family,
     claimant: Claimant,
     spent: number,
@@ -165,7 +173,7 @@ export class PoolState {
     const mine = own?.find(({ address }) => address.family === family);
     if (mine && this.namespaceHolds(namespace, mine)) return { address: mine.address, isNew: false };
     if (mine && hasRoom) return { address: mine.address, isNew: true };
-    const found = this.#lowestAny(family, claimant);
+    const found = this.#nextAny(family, claimant);
     const isNew = !this.namespaces?.has(namespace, found?.block.at(found.value));
     if (found && (!isNew || hasRoom)) return { address: { family, value: found.value }, isNew };
     if (!this.namespaces || sharing.key === "") return undefined;
@@ -210,6 +218,12 @@ export class PoolState {
       return this.step("skipped", "pool.service-not-selected");
     }
     return undefined;
+  }
+
+  /** Why the claimant may have no address of this pool at all. */
+  shutsOut(claimant: Claimant): TraceStep | undefined {
+    const { namespace } = claimant;
+    return this.namespaces?.limit(namespace) === 0 ? this.overQuota(namespace) : this.refusal(claimant);
   }
 
   /** The step for a claimant that gets a lease of this pool if it waits; undefined if it would get none. */
@@ -278,18 +292,4 @@ export class PoolState {
     for (const block of this.#blocks) sums[block.range.first.family] += count(block);
     return sums;
   }
-}
-
-/** Whether `serviceAllocation` admits the namespace. Without labels, as for an unknown namespace, no selector matches. */
-export function servesNamespace(
-  { serviceAllocation }: Pool,
-  name: string,
-  labels: Claimant["namespaceLabels"],
-): boolean {
-  const { namespaces = [], namespaceSelectors = [] } = serviceAllocation ?? {};
-  return (
-    (namespaces.length === 0 && namespaceSelectors.length === 0) ||
-    namespaces.includes(name) ||
-    (labels !== undefined && namespaceSelectors.some((selector) => matchesSelector(selector, labels)))
-  );
 }

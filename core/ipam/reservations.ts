@@ -4,7 +4,7 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { isOpenToSharers } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
 import { occupiedAddresses } from "./occupied.ts";
-import type { NetworkAddresses, Opening } from "./types.ts";
+import type { Claimant, NetworkAddresses, Opening } from "./types.ts";
 
 const nothing: readonly IpAddress[] = [];
 
@@ -38,7 +38,8 @@ class ReservationList {
 
 /**
  * Addresses reserved for Services by name, the strongest first: those that pools declare, those recorded for Services
- * that requested it, and external ones: in `spec.externalIPs`, or given out by another load balancer.
+ * that requested it, and external ones: in `spec.externalIPs`, or given out by another load balancer. Any user can write
+ * `spec.externalIPs`, so that field reserves an address only if the Service may use its pool.
  *
  * The weakest are the addresses that the network occupies (occupied.ts). Their list of Services is empty: any Service may ask for one.
  */
@@ -46,6 +47,9 @@ export class Reservations {
   #declared = new ReservationList();
   readonly #recorded = new ReservationList();
   readonly #external = new ReservationList();
+  readonly #foreign = new ReservationList();
+  /** The Services that have external IPs. */
+  readonly #claimants = new Map<string, Claimant>();
   #network: NetworkAddresses = { gateways: [], hosts: [] };
   #occupied: ReadonlyMap<string, IpAddress> = new Map();
   readonly #ledger: Ledger;
@@ -65,7 +69,7 @@ export class Reservations {
       }
     }
     for (const [service, addresses] of all) this.#declared.set(service, addresses);
-    const now = [this.#declared, this.#recorded, this.#external].flatMap((list) => [
+    const now = [this.#declared, this.#recorded, this.#external, this.#foreign].flatMap((list) => [
       ...list.byAddress.values(),
     ]);
     this.setNetwork(this.#network);
@@ -85,9 +89,16 @@ export class Reservations {
     return this.#replace(this.#recorded, reservation);
   }
 
-  /** Replaces the reservation for the Service's `spec.externalIPs`. */
-  setExternal(reservation: Reservation): Opening[] {
+  /** Sets the Service's `spec.externalIPs`. Without a claimant, it has none. */
+  setExternal(reservation: Reservation, claimant: Claimant | undefined): Opening[] {
+    if (claimant) this.#claimants.set(reservation.service, claimant);
+    else this.#claimants.delete(reservation.service);
     return this.#replace(this.#external, reservation);
+  }
+
+  /** Sets the addresses that the Service has without this allocator, such as from another load balancer. */
+  setForeign(reservation: Reservation): Opening[] {
+    return this.#replace(this.#foreign, reservation);
   }
 
   /** Returns the addresses that are no longer occupied. */
@@ -104,20 +115,27 @@ export class Reservations {
     return this.#occupied.has(formatAddress(address));
   }
 
-  /** The Services that have the address in `spec.externalIPs`. */
+  /** The Services that have the address in `spec.externalIPs`, or from another load balancer. */
   externalUsers(address: IpAddress): string[] {
-    return [...(this.#external.byAddress.get(formatAddress(address))?.services ?? [])];
+    const text = formatAddress(address);
+    const usersIn = (list: ReservationList): string[] => [...(list.byAddress.get(text)?.services ?? [])];
+    return [...new Set([...usersIn(this.#external), ...usersIn(this.#foreign)])];
+  }
+
+  /** The Services that have `spec.externalIPs`. */
+  listingServices(): string[] {
+    return [...this.#claimants.keys()];
   }
 
   get hasExternal(): boolean {
     return this.#external.byService.size > 0;
   }
 
-  /** Whether `spec.externalIPs` alone reserves the address. */
+  /** Whether `spec.externalIPs` or another load balancer alone reserves the address. */
   isOnlyExternal(address: IpAddress): boolean {
     const text = formatAddress(address);
     const has = (list: ReservationList) => list.byAddress.has(text);
-    return has(this.#external) && !has(this.#declared) && !has(this.#recorded);
+    return (has(this.#external) || has(this.#foreign)) && !has(this.#declared) && !has(this.#recorded);
   }
 
   /** Why the pool's policy forbids a new allocation of the address; a Service that already has it keeps it. */
@@ -129,13 +147,13 @@ export class Reservations {
     const params = { address: formatAddress(address), pool: pool.name };
     if (block.excludes(address.value)) return reason("address.excluded", params);
     if (!record) return undefined;
-    const { reservedFor, cooling, holdings } = record;
+    const { reservedFor, isCooling, holdings } = record;
     const isShared = holdings.length > 0 && isOpenToSharers(record);
     if (reservedFor?.length && !reservedFor.includes(service) && !isShared) {
       const code = this.isOnlyExternal(address) ? "external.reserved" : "address.reserved";
       return reason(code, { ...params, service: reservedFor.join(", ") });
     }
-    if (cooling && cooling.service !== service) {
+    if (isCooling && !this.#ledger.memory.at(address)?.services.includes(service)) {
       return reason("address.cooling", { ...params, seconds: pool.reuseAfterMs / 1000 });
     }
     return undefined;
@@ -165,12 +183,16 @@ export class Reservations {
 
   #put(address: IpAddress): void {
     const text = formatAddress(address);
-    const reserved =
-      this.#declared.byAddress.get(text) ??
-      this.#recorded.byAddress.get(text) ??
-      this.#external.byAddress.get(text);
-    const isExcluded = this.#ledger.blockOf(address)?.excludes(address.value);
-    const services = reserved?.services ?? (this.#occupied.has(text) ? [] : undefined);
-    this.#ledger.reserve(address, services && !isExcluded ? [...services] : undefined);
+    const block = this.#ledger.blockOf(address);
+    if (!block) return;
+    const mayUsePool = (service: string): boolean => {
+      const claimant = this.#claimants.get(service);
+      const isForeign = this.#foreign.byAddress.get(text)?.services.has(service);
+      return isForeign || (claimant !== undefined && !block.pool.shutsOut(claimant));
+    };
+    const reserved = this.#declared.byAddress.get(text) ?? this.#recorded.byAddress.get(text);
+    const services = reserved ? [...reserved.services] : this.externalUsers(address).filter(mayUsePool);
+    const isReserved = (services.length > 0 || this.#occupied.has(text)) && !block.excludes(address.value);
+    this.#ledger.reserve(address, isReserved ? services : undefined);
   }
 }

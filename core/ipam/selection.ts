@@ -1,11 +1,11 @@
 /**
- * Which pool, and which of its addresses, a Service gets. The order is MetalLB's:
+ * Which pool, and which of its addresses, a Service gets. After the first step, the order of the pools is MetalLB's:
  *
- * 1. Addresses that are reserved for the Service, or cool down for it (an extension).
+ * 1. Addresses that are reserved for the Service, and then those that it had last (address_memory.ts).
  * 2. Pools with `serviceAllocation`, by priority and then by name.
  * 3. The other pools, by name.
  *
- * A pool that the Service names replaces 2 and 3. Within a pool it is the lowest address of the first range that has one.
+ * A pool that the Service names replaces 2 and 3. Within a pool, unused addresses come before released ones.
  * Nothing is taken here; every pool that was tried leaves a step in the trace.
  */
 import type { Pool } from "#core/config/mod.ts";
@@ -18,8 +18,7 @@ import {
   type IpAddress,
 } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import type { AddressUse } from "./address_block.ts";
-import type { CoolDown } from "./cool_down.ts";
+import { type AddressUse, isOpenToSharers } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
 import type { PoolState } from "./pool_state.ts";
 import type { Reservations } from "./reservations.ts";
@@ -66,9 +65,9 @@ export function choose(
       continue;
     }
     search.open.push(pool.name);
-    const first = pool.lowest(families.primary, claimant, 0, own.get(pool));
+    const first = pool.next(families.primary, claimant, 0, own.get(pool));
     const spent = first?.isNew ? 1 : 0;
-    const second = families.secondary && pool.lowest(families.secondary, claimant, spent, own.get(pool));
+    const second = families.secondary && pool.next(families.secondary, claimant, spent, own.get(pool));
     const [primary, secondary] = [first?.address, second?.address];
     if (primary && (secondary || !families.secondary)) {
       return { pool, addresses: secondary ? [primary, secondary].sort(compareAddress) : [primary] };
@@ -110,19 +109,19 @@ type OwnAddresses = ReadonlyMap<PoolState, readonly AddressUse[]>;
 const noOwn: OwnAddresses = new Map();
 
 /**
- * Addresses that a Service can have before others: those reserved for it, regardless of autoAssign, and those that it
- * released and that still cool down. Most Services have none, which costs two look-ups.
+ * Addresses that a Service gets before any other: those reserved for it, regardless of autoAssign, and its former addresses. Most
+ * Services have none, which costs two look-ups.
  */
 export function ownAddresses(
   claimant: Claimant,
-  ledger: Ledger,
-  reservations: Reservations,
-  coolDown: CoolDown,
+  { primary, secondary }: Pick<FamilyDemand, "primary" | "secondary">,
   poolName: string | undefined,
+  { ledger, reservations }: { readonly ledger: Ledger; readonly reservations: Reservations },
 ): OwnAddresses {
-  const reserved = reservations.of(claimant.service);
-  const cooling = coolDown.of(claimant.service);
-  if (reserved.length === 0 && !cooling) return noOwn;
+  const { service } = claimant;
+  const reserved = reservations.of(service);
+  const former = ledger.memory.of(service);
+  if (reserved.length + former.length === 0) return noOwn;
   const own = new Map<PoolState, AddressUse[]>();
   const add = (record: AddressUse): void => {
     const { block, address } = record;
@@ -132,10 +131,16 @@ export function ownAddresses(
   };
   for (const address of reserved) {
     const record = ledger.blockOf(address)?.at(address.value);
-    if (record?.reservedFor?.includes(claimant.service)) add(record);
+    if (record?.reservedFor?.includes(service)) add(record);
   }
-  for (const record of cooling ?? [])
-    if (poolName !== undefined || record.block?.pool.pool.autoAssign) add(record);
+  for (const { address, lostFrom } of former) {
+    const record = ledger.blockOf(address)?.at(address.value);
+    // A pool without autoAssign often has public addresses. A new Service must ask for it again.
+    const isPoolOpen =
+      poolName !== undefined || lostFrom !== undefined || record?.block?.pool.pool.autoAssign;
+    const isWanted = address.family === primary || address.family === secondary;
+    if (record && isPoolOpen && isWanted && isOpenToSharers(record)) add(record);
+  }
   return own;
 }
 

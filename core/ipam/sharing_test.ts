@@ -52,7 +52,7 @@ describe("sharing", () => {
     );
   });
 
-  test("allocate() returns the lowest address that is free or has room", () => {
+  test("allocate() returns the lowest address that is unused or has room", () => {
     const allocator = withPools(pool("a", ["10.0.0.0/24"]));
     const give = (name: string, options: object) => show(allocator.allocate(claimant(name, options), ipv4));
     expect(give("alone", {})).toBe("a: 10.0.0.0");
@@ -61,10 +61,10 @@ describe("sharing", () => {
     expect(give("web2", sharing("key", ["80/TCP"]))).toBe("a: 10.0.0.2");
     expect(give("dns", sharing("key", ["53/UDP"]))).toBe("a: 10.0.0.1");
     allocator.release("default/alone");
-    expect(give("ssh", sharing("key", ["22/TCP"]))).toBe("a: 10.0.0.0");
+    expect(give("ssh", sharing("key", ["22/TCP"]))).toBe("a: 10.0.0.1");
     allocator.release("default/web");
-    expect(give("web3", sharing("key", ["80/TCP"]))).toBe("a: 10.0.0.0");
-    expect(give("web4", sharing("key", ["80/TCP"]))).toBe("a: 10.0.0.1");
+    expect(give("web3", sharing("key", ["80/TCP"]))).toBe("a: 10.0.0.1");
+    expect(give("web4", sharing("key", ["80/TCP"]))).toBe("a: 10.0.0.3");
   });
 
   test("a Service that is alone on an address can change key, ports and backend", () => {

@@ -43,7 +43,7 @@ export interface FamilyDemand {
 /** The addresses that are known to belong to the network's own devices. */
 export interface NetworkAddresses {
   readonly gateways: readonly IpAddress[];
-  /** The addresses of the nodes' interfaces, and of BGP peers. */
+  /** The addresses of the nodes' interfaces and of BGP peers, and those that the nodes' subnets keep for themselves. */
   readonly hosts: readonly IpAddress[];
 }
 

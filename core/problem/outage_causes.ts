@@ -130,6 +130,7 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     ko: "노드가 nftables 규칙을 설치하지 못했기 때문입니다",
   },
   "service.pending": noAddress,
+  "service.address-lost": noAddress,
   "service.status-unreadable": {
     en: "the address in the status was not valid",
     ko: "status의 주소가 올바르지 않았기 때문입니다",
@@ -254,6 +255,10 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "lint.subnet-on-some-nodes": otherSubnet,
   "lint.subnet-on-other-interface": otherSubnet,
   "lint.bgp-inside-subnet": noArpReply,
+  "lint.subnet-edge": {
+    en: "no host can have that address in the nodes' subnet",
+    ko: "노드 서브넷에서 호스트가 쓸 수 없는 주소였기 때문입니다",
+  },
   "lint.rp-filter": droppedByFilter,
   "lint.rp-filter-bgp": droppedByFilter,
   "lint.rp-filter-no-address": droppedByFilter,

@@ -7,6 +7,7 @@
  * ```
  */
 export { causeIn, withCause } from "./cause.ts";
+export { reasonTextIn } from "./other_services.ts";
 export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
 export { formatRate } from "./rate.ts";
 export type { Reason, ReasonParams } from "./reason.ts";

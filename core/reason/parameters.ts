@@ -60,6 +60,7 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "pool.unknown": { pool: "plain", known: "pools" },
   "predict.pinned": { setting: "plain" },
   "prefix.overlap": { other: "pool" },
+  "service.external-ip-of-other": { setting: "plain" },
   "service.other-pool-asked": { actual: "pool" },
   "service.request-unmet": { setting: "plain" },
   "service.stuck-in-deletion": { finalizer: "plain", command: "sentences" },

@@ -131,7 +131,7 @@ const nodeLintFacts = computed((state): LintFacts => {
     networks,
     earlier: networks ? undefined : [...state.storedFindings.values()].flat(),
     // Without the right to list namespaces there are none.
-    namespaces: namespaces.size > 0 ? [...namespaces.keys()] : undefined,
+    namespaces: namespaces.size > 0 ? new Map(namespaces) : undefined,
     ignoresExcludeLabel: clusterOf(state).ignoreExcludeLabel,
     terminationGraceMs: Math.min(...speakers.all().map(({ pod }) => pod.terminationGraceMs ?? Infinity)),
     gateways: [...new Set(speakers.announcers.states().flatMap(({ gateways = [] }) => gateways))],

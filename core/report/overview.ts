@@ -15,6 +15,7 @@ export function overview(state: ClusterState): Overview {
   const { pending, unannounced, partial, announced } = state.byStatus;
   const assigned = unannounced.size + partial.size + announced.size;
   const verdicts = serviceVerdicts(state);
+  const lost = [...pending].filter(({ key }) => verdicts.get(key)?.health === "down").length;
   const starting = verdicts.count("starting");
   const paused = verdicts.count("paused");
   const mayLose = verdicts.count("may-lose");
@@ -33,6 +34,7 @@ export function overview(state: ClusterState): Overview {
       total: assigned + pending.size,
       assigned,
       pending: pending.size,
+      lost: lost || undefined,
       reachable: verdicts.count("answers") + verdicts.count("announced") + losing,
       starting: starting || undefined,
       paused: paused || undefined,

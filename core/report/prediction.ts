@@ -112,7 +112,7 @@ export class Prediction {
     const unknown = [
       ...sessions.flatMap(({ after, why }) => (after === "unknown" && why ? why : [])),
       ...this.#compared.flatMap((one) => this.#unknownInterfaces(one)),
-      ...this.#unknownAddresses(moved),
+      ...this.#unknownAddresses(),
       ...importEffects(this.before, this.after),
     ];
     const connections = this.#compared.flatMap((one) => this.#connectionEffects(one));
@@ -271,7 +271,14 @@ export class Prediction {
     const [before, after] = [this.before.groups.addressesOf(service), this.after.groups.addressesOf(service)];
     if (isEqual(before, after)) return undefined;
     const loss = after.length < before.length ? this.#whyFewer(service) : undefined;
-    return { service, before: [...before], after: [...after], why: loss ?? this.#newRefusal(service) };
+    const why = loss ?? this.#newRefusal(service) ?? this.#pastOfAddress(service);
+    return { service, before: [...before], after: [...after], why };
+  }
+
+  /** Says who had the address that the Service gets, if anybody had. */
+  #pastOfAddress(service: string): Reason | undefined {
+    const { trace = [] } = this.after.allocations.decision(service) ?? {};
+    return trace.find(({ why }) => why.code === "address.former" || why.code === "address.reused")?.why;
   }
 
   /** Why a Service gets no replacement for an address that it loses. The first objection says only why it loses it. */
@@ -329,19 +336,16 @@ export class Prediction {
     });
   }
 
-  /** The copy knows nothing of cool-downs, and the network decides the addresses of some pools. */
-  #unknownAddresses(moved: ReadonlySet<string>): Reason[] {
+  /** The network decides the addresses of some pools. */
+  #unknownAddresses(): Reason[] {
     const { before, after } = this;
-    const used = new Set(Array.from(moved, (service) => after.allocations.decision(service)?.pool));
     return after.config.pools.flatMap((current) => {
       const { name: pool, dhcp, prefix } = current;
       const isChanged = !isEqual(
         current,
         before.config.pools.find(({ name }) => name === pool),
       );
-      if ((dhcp || prefix) && isChanged) return reason("predict.from-network", { pool });
-      const { ipv4 = 0, ipv6 = 0 } = before.allocations.allocator.poolUse(pool)?.cooling ?? {};
-      return used.has(pool) && ipv4 + ipv6 > 0 ? reason("predict.cool-down", { pool }) : [];
+      return (dhcp || prefix) && isChanged ? reason("predict.from-network", { pool }) : [];
     });
   }
 }

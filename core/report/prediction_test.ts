@@ -185,7 +185,7 @@ describe("the effects of", () => {
     );
   });
 
-  test("a new Service are unknown while addresses of its pool cool down", () => {
+  test("a new Service respect the addresses that cool down, and those that it had before", () => {
     const cooling = {
       ...pool,
       metadata: { ...pool.metadata, annotations: { "metallb.io/reuse-after": "10m" } },
@@ -198,10 +198,15 @@ describe("the effects of", () => {
       ingress: [],
       annotations: {},
     };
+    const had = cluster.state.allocations.decision("default/web")?.addresses;
     cluster.send({ type: "service", service: "default/web" });
-    expect(
-      codes(predict(cluster, { type: "service", service: "default/new", view }).effects().unknown),
-    ).toEqual(["predict.cool-down"]);
+    const effectOf = (name) =>
+      predict(cluster, { type: "service", service: `default/${name}`, view: { ...view, name } }).effects();
+    const [former] = effectOf("web").addresses;
+    expect(former).toMatchObject({ after: had, why: { code: "address.former" } });
+    const { addresses, unknown } = effectOf("new");
+    expect([addresses[0]?.after.length, unknown]).toEqual([1, []]);
+    expect(addresses[0]?.after).not.toEqual(had);
   });
 
   test("a comparison that was cut short are partial, but have all addresses", () => {

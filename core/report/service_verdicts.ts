@@ -9,6 +9,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type ProblemCode, partialEffects, problemTable } from "#core/problem/mod.ts";
 import type { DerivedTable } from "#core/table/mod.ts";
+import { whyLost } from "./lost_addresses.ts";
 import type { Detected } from "./problems/detected.ts";
 import { explainedProblems } from "./problems/explained.ts";
 import { isReachable } from "./problems/reach.ts";
@@ -16,7 +17,7 @@ import { proofsOf, whyUnchecked } from "./proofs.ts";
 import type { Health } from "./shapes/services.ts";
 
 export interface ServiceVerdict {
-  /** Undefined while it waits for an address. */
+  /** Undefined while it waits for its first address. */
   readonly health?: Health;
   /** Set if it is down only because it has no Pod, and that is planned. */
   readonly phase?: ServicePhase;
@@ -49,7 +50,7 @@ export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<
   (state, record) => {
     const { key, status } = record;
     const harm = harms(state).get(key);
-    if (status === "pending") return { harm };
+    if (status === "pending") return whyLost(state, key) ? { health: "down", harm } : { harm };
     // One answered SYN says little about a Service that is known to lose requests, or that has lost its Pods since.
     const isAnswering =
       !harm?.isPartial && record.endpoints.some(({ canServe }) => canServe) && proofsOf(state, key);

@@ -14,6 +14,7 @@ import { announcersOf, missingOf, whyUnannounced } from "./announcements.ts";
 import { egressOf } from "./egress.ts";
 import { explain } from "./explain.ts";
 import { serviceForecast } from "./forecast/forecast.ts";
+import { whyLost } from "./lost_addresses.ts";
 import { selectorText, whyNoPods } from "./missing_pods.ts";
 import { ownerOfService } from "./owner.ts";
 import { pageOf } from "./pages.ts";
@@ -177,7 +178,9 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
     unchecked: health === "announced" ? whyUnchecked(state, service) : undefined,
     problem: shownProblem(state, record),
     pending:
-      decision.pending ?? (isWaiting || announcers.length > 0 ? undefined : whyUnannounced(state, service)),
+      whyLost(state, service) ??
+      decision.pending ??
+      (isWaiting || announcers.length > 0 ? undefined : whyUnannounced(state, service)),
     missing: missing.length > 0 ? missing : undefined,
     refusals: refusals.length > 0 ? refusals : undefined,
   };

@@ -1,6 +1,6 @@
 /** What a user sees of the report who may list Services in some namespaces only. */
 import { type ClusterState, computedFor } from "#core/cluster/mod.ts";
-import { servesNamespace } from "#core/ipam/mod.ts";
+import { servesNamespace } from "#core/config/mod.ts";
 import {
   causeIn,
   hiddenValue,

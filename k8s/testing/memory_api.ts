@@ -114,6 +114,8 @@ export class MemoryApi implements KubeClient {
 
   async patch(resource: ResourceType, target: PatchTarget, type: string, body: unknown): Promise<KubeObject> {
     this.#admit(`patch ${target.subresource ? "status " : ""}${target.name}`, body);
+    const isCreated = type === "apply" && !target.subresource && !this.#objects.has(keyOf(resource, target));
+    if (isCreated) return this.put(resource, body as KubeObject);
     const before = await this.get(resource, target.name, target.namespace);
     const { status, ...rest } = body as Record<string, unknown>;
     // Unlike custom resources, a Service accepts annotations in a patch of its status.

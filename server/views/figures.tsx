@@ -32,7 +32,8 @@ function Figure({ tone, text, href, children }: { tone: Tone; text: string; href
 
 /** A Service that cannot be checked is no fault, so the statement counts the answering ones only if that is all of them. */
 function ServiceFigure({ services }: Overview) {
-  const { total, reachable, answering, pending, losing = 0, mayLose = 0 } = services;
+  const { total, reachable, answering, lost = 0, losing = 0, mayLose = 0 } = services;
+  const pending = services.pending - lost;
   const down = downCount(services);
   const link = (state: ServiceQuery["state"], text: string) => <a href={servicesPath({ state })}>{text}</a>;
   const unchecked = reachable - answering - losing;

@@ -83,7 +83,7 @@ onCluster("docs/addresses.md", setup, () => {
     expect(await enlarge("get pools")).toContain("192.168.1.220-192.168.1.229");
   });
 
-  test("before the pool is widened, only RequireDualStack costs the IPv4 address", async () => {
+  test("before the pool is widened, the Service keeps its IPv4 address", async () => {
     using admin = terminal();
     // The setup cannot restore a Service's families.
     afterTest(() => cluster.kubectl("delete", "service", "metallb-demo"));
@@ -92,7 +92,8 @@ onCluster("docs/addresses.md", setup, () => {
     await untilSaid("explain default/metallb-demo", "IPv6");
     expect(await addressesOfService("metallb-demo")).toEqual([address]);
     await admin.run(block("PreferDualStack").replace("Prefer", "Require"));
-    await untilAddressesAre();
+    await untilSaid("status", "RequireDualStack");
+    expect(await addressesOfService("metallb-demo")).toEqual([address]);
     await admin.run(block("ipaddresspool"));
     await untilAddressesAre(address, ipv6);
   });

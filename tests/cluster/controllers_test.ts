@@ -1,11 +1,12 @@
 // @lane cluster
-/** The controllers' own objects block neither a drain nor an update. */
+/** The controllers' own objects block neither a drain nor an update, and their successors know the former addresses. */
 import { expect, test } from "bun:test";
-import { until } from "./harness/client.ts";
+import { addressesOfService, until } from "./harness/client.ts";
+import { apply, metallb } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
 import { untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { afterTest, cluster, system } from "./harness/shared.ts";
+import { afterTest, cluster, system, terminal } from "./harness/shared.ts";
 
 const controllers = "component=controller";
 const secret = "secret/metallb-webhook-cert";
@@ -39,5 +40,32 @@ onCluster("the controllers", { rights: "profile", objects: [], proxyMode: "iptab
     await untilCertificateIsTrusted();
     await system("rollout", "restart", "deployment/controller");
     await untilRolledOut();
+  });
+
+  test("give a reinstalled Helm release its addresses, although both were replaced in between", async () => {
+    using admin = terminal();
+    const pool = metallb("IPAddressPool", "lan", { addresses: ["192.168.1.240-192.168.1.250"] });
+    await until("the pool is accepted", () => apply(pool));
+    const services = (...names: string[]) =>
+      names
+        .map((name) => `kubectl create service loadbalancer ${name} --tcp=80 --dry-run=client -o yaml`)
+        .join("; echo ---; ");
+    const install = (release: string, ...names: string[]) =>
+      admin.run(`mkdir -p ${release}/templates
+        echo '{apiVersion: v2, name: ${release}, version: 1.0.0}' >${release}/Chart.yaml
+        { ${services(...names)}; } >${release}/templates/services.yaml
+        helm install ${release} ./${release}`);
+    const addresses = () => Promise.all(["dns", "shop"].map(addressesOfService));
+    afterTest(() => cluster.kubectl("delete", "secrets", "-l", "owner=helm"));
+    await install("application", "dns", "shop");
+    const before = await addresses();
+
+    await admin.run("helm uninstall application --wait");
+    await system("delete", "pods", "-l", controllers);
+    await untilRolledOut();
+    await install("newcomer", "blog");
+    expect(before.flat()).not.toContain((await addressesOfService("blog"))[0]);
+    await install("application", "shop", "dns");
+    expect(await addresses()).toEqual(before);
   });
 });

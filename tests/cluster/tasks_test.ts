@@ -15,8 +15,8 @@ import {
 } from "./harness/client.ts";
 import { documented, shellBlocks } from "./harness/docs.ts";
 import { webImage, writeImages } from "./harness/images.ts";
-import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
-import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
+import { apply, metallb, routerPeers, web } from "./harness/objects.ts";
+import { type NodeName, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, cluster, runDuringTest, system, terminal } from "./harness/shared.ts";
 
@@ -99,76 +99,6 @@ onCluster("docs/services.md", { ...setup, lacking: missing("dig", "dnsmasq") }, 
       await follow("Verify both protocols", "delete");
       await until("the address is withdrawn", async () => (await system("get", "servicel2statuses")) === "");
     }
-  });
-});
-
-onCluster("docs/backup.md", { ...setup, lacking: missing("jq") }, () => {
-  const block = blocksOf("backup");
-  const inPool = { "metallb.io/address-pool": "reserved" };
-  const shared = { "metallb.io/allow-shared-ip": "key" };
-  const services = [
-    service({ name: "first" }),
-    service({ name: "http", annotations: shared }),
-    service({ name: "https", annotations: shared }, { ports: [{ port: 443 }] }),
-    ...["both", "both-too", "named"].map((name) => dualStackService(name, inPool, "Cluster", demo)),
-    service({ name: "last" }),
-  ];
-  const configuration = [
-    {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { name: "password", namespace: "metallb-system" },
-      type: "kubernetes.io/basic-auth",
-      stringData: { password: "example" },
-    },
-    metallb("IPAddressPool", "unused", { addresses: ["192.168.1.208/30"], autoAssign: false }),
-    metallb(
-      "IPAddressPool",
-      "reserved",
-      { addresses: ["192.168.1.200/29", "fd00:1::200/125"], autoAssign: false },
-      { "metallb.io/reservations": "default/absent=192.168.1.200;default/named=192.168.1.207" },
-    ),
-    metallb("BGPPeer", "router", {
-      myASN: 64500,
-      peerASN: 64501,
-      peerAddress: addressesOf("router").ipv4,
-      passwordSecret: { name: "password" },
-    }),
-  ];
-
-  test("Services that return in another order get their addresses, even one that is there before its pool", async () => {
-    using admin = terminal();
-    afterTest(() => system("delete", "--ignore-not-found", "bgppeer/router", "secret/password"));
-    await until("the configuration is accepted", () => apply(...configuration));
-    await apply(...services);
-    const listAddresses = () =>
-      until("every Service has an address", async () => {
-        const table = await cluster.kubectl(
-          "get",
-          "services",
-          "--field-selector=spec.type=LoadBalancer",
-          "-o=custom-columns=:.metadata.name,:.status.loadBalancer.ingress[*].ip",
-        );
-        return !table.includes("<none>") && table;
-      });
-    const before = await listAddresses();
-    const backUp = ["mkdir", "kubectl get", "metallb check"].map((text) => block("Back up", text));
-    expect(await admin.run(backUp.join(""))).toContain("0 rejected");
-
-    const follow = (heading: string) => admin.run(`BACKUP=$(echo metallb-backup-*)\n${block(heading)}`);
-    await cluster.kubectl("delete", "services", "--field-selector=spec.type=LoadBalancer");
-    await system("delete", "bgppeers,l2advertisements,ipaddresspools", "--all");
-    await system("delete", "secret", "password");
-    expect((await follow("Verify")).match(/should have/g)).toHaveLength(services.length);
-
-    await apply(services.at(-1));
-    await follow("Restore");
-    await apply(...services.toReversed());
-    expect(await listAddresses()).toBe(before);
-    expect(await follow("Verify")).toBe("");
-    expect(await follow("If Helm or GitOps manages your pools")).toContain("default/absent=192.168.1.200");
-    await system("get", "bgppeer/router", "secret/password");
-    await untilAnswered((await addressesOfService("last"))[0]);
   });
 });
 

@@ -1,12 +1,13 @@
 /**
  * Address allocation under all kinds of events, as fast-check commands on a model of the API server: create,
  * delete, change of type, edits of pools and their policies, sharing, restarts, late, repeated and skipped
- * deliveries, conflicting writes, time. `bun run test:long` runs a million steps; a failure prints its seed,
+ * deliveries, conflicting writes, time, and a reinstallation at the end. `bun run test:long` runs a million steps; a failure prints its seed,
  * which goes into the table below once it is understood.
  */
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { begin, commands } from "./ipam/commands.ts";
+import { pauses, reinstall } from "./ipam/reinstall.ts";
 import { World } from "./ipam/world.ts";
 
 const stepsWanted = Number(process.env.MLBT_MODEL_STEPS ?? 10_000);
@@ -54,6 +55,7 @@ function run(which: { seed: number; numRuns: number; path?: string }): { steps: 
     steps += model.steps;
     runs++;
     settle(world);
+    reinstall(world, pauses[model.steps % pauses.length], model.steps);
     empty(world);
   });
   const result = fc.check(property, which);
@@ -91,7 +93,6 @@ const found: [seed: number, path: string, what: string][] = [
   ],
   [2070446820, "991", "the end of a reservation whose address is another pool's by now opens it there"],
   [2070179795, "392", "a Service that waits gives up a reservation of what it held before"],
-  [1459219050, "185", "RequireDualStack gives up a single address once that is in the requested pool"],
 ];
 
 test.each(found)("seed %p, run %s: %s", (seed, path) => {

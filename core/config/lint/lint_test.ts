@@ -95,10 +95,9 @@ describe("lint() of pools", () => {
       (_, at) => `IPAddressPool lan spec.serviceAllocation.namespaces[${at + 2}] lint.namespace-name`,
     );
     expect(found({ pools: [pool], l2Advertisements: [l2] })).toEqual(codes);
-    expect(found({ pools: [pool], l2Advertisements: [l2] }, { namespaces: ["shop"] })).toEqual([
-      "IPAddressPool lan spec.serviceAllocation.namespaces[1] lint.namespace-missing",
-      ...codes,
-    ]);
+    expect(found({ pools: [pool], l2Advertisements: [l2] }, { namespaces: new Map([["shop", {}]]) })).toEqual(
+      ["IPAddressPool lan spec.serviceAllocation.namespaces[1] lint.namespace-missing", ...codes],
+    );
   });
 
   test("finds a pool that no advertisement selects", () => {

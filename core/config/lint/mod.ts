@@ -18,6 +18,7 @@ import { lintIgnoredSettings } from "./ignored_settings.ts";
 import { lintPolicies } from "./policies.ts";
 import { lintPools } from "./pools.ts";
 import { lintReach } from "./reach.ts";
+import { lintReservations } from "./reservations.ts";
 import { lintReturnPaths } from "./return_path.ts";
 import { lintServices } from "./services.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";
@@ -39,6 +40,7 @@ export function lintWithSilenced(
   const objects = annotatedObjects(config, facts);
   const ofPools = [
     ...lintPools(config, facts),
+    ...lintReservations(config, facts),
     ...lintReach(config, facts),
     ...lintReturnPaths(config, facts),
   ];

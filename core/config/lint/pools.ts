@@ -66,12 +66,11 @@ export function lintPools(config: Config, facts: LintFacts): ConfigFinding[] {
 
 /** Entries of `serviceAllocation.namespaces` that match no Service. */
 function lintNamespaces(pools: readonly Pool[], { namespaces }: LintFacts): ConfigFinding[] {
-  const known = namespaces && new Set(namespaces);
   return pools.flatMap(({ name, serviceAllocation }) =>
     (serviceAllocation?.namespaces ?? []).flatMap((text, index) => {
       const path = `spec.serviceAllocation.namespaces[${index}]`;
       if (!isDnsLabel(text)) return [finding(name, path, "lint.namespace-name", { text })];
-      const isMissing = known?.has(text) === false;
+      const isMissing = namespaces?.has(text) === false;
       return isMissing ? [finding(name, path, "lint.namespace-missing", { namespace: text })] : [];
     }),
   );

@@ -1,7 +1,6 @@
 import {
   type AddressRange,
   exactInterface,
-  formatAddress,
   formatPrefix,
   formatRange,
   maskAddress,
@@ -13,7 +12,7 @@ import {
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { matchesAnySelector } from "../selector.ts";
-import type { Config, L2Advertisement, NodeLabels, Pool } from "../types.ts";
+import type { Config, L2Advertisement, NodeLabels } from "../types.ts";
 import { type ConfigFinding, finding, type LintFacts, type NodeNetwork } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -82,11 +81,7 @@ export function lintReach(config: Config, facts: LintFacts): ConfigFinding[] {
         layer2.length > 0 ? layer2Misfit(range, reach, bgp.length > 0) : bgpMisfit(range, everySubnet);
       const path = `spec.addresses[${index}]`;
       const dropped = droppedWithoutAddress(range, reach, bgp.length > 0);
-      return [
-        ...about(path, misfit?.why, misfit?.nodes),
-        ...about(path, dropped?.why, dropped?.nodes),
-        ...about(path, edgeIn(range, pool, everySubnet)),
-      ];
+      return [...about(path, misfit?.why, misfit?.nodes), ...about(path, dropped?.why, dropped?.nodes)];
     });
   });
 }
@@ -212,23 +207,6 @@ function bgpMisfit(range: AddressRange, subnets: readonly Subnet[]): Misfit | un
   return {
     why: reason("lint.bgp-inside-subnet", { range: formatRange(range), subnet: formatPrefix(subnet.prefix) }),
   };
-}
-
-/** The network or broadcast address of an IPv4 subnet, if the pool may allocate it. A /31 has neither (RFC 3021). */
-function edgeIn(range: AddressRange, pool: Pool, subnets: readonly Subnet[]): Reason | undefined {
-  for (const { prefix, range: own } of subnets) {
-    if (prefix.address.family !== "ipv4" || prefix.length > 30) continue;
-    const edge = [own.first, own.last].find(
-      (address) =>
-        rangeContains(range, address) &&
-        !(pool.avoidBuggyIPs && [0n, 255n].includes(address.value & 255n)) &&
-        !pool.policy?.excluded.some((excluded) => rangeContains(excluded, address)),
-    );
-    if (!edge) continue;
-    const params = { range: formatRange(range), address: formatAddress(edge), subnet: formatPrefix(prefix) };
-    return reason("lint.subnet-edge", params);
-  }
-  return undefined;
 }
 
 /** Not a single address, such as the one that kube-vip moves between nodes. */

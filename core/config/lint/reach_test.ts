@@ -114,13 +114,6 @@ describe("a pool that does not fit", () => {
     ],
     ["an interface of no node", inside, { l2: { interfaces: ["ens18"] } }, "lint.interface-missing"],
     ["BGP alone inside the subnet", inside, { l2: null, bgp: {} }, "lint.bgp-inside-subnet"],
-    ["the broadcast address", ["192.168.1.240/28"], {}, "lint.subnet-edge"],
-    [
-      "the broadcast address of a /25",
-      ["10.0.0.112/28"],
-      { nodes: { a: { eth0: ["10.0.0.0/25"] } }, pool: { avoidBuggyIPs: true } },
-      "lint.subnet-edge",
-    ],
     ["the label on every node", inside, { labels: { a: excluded, b: excluded } }, "lint.nodes-excluded"],
     [
       "the label on every selected node",

@@ -46,8 +46,8 @@ export interface LintFacts {
   readonly ignoresExcludeLabel?: boolean;
   /** The shortest time that a speaker has to stop before the kubelet kills it. */
   readonly terminationGraceMs?: number;
-  /** Names of all namespaces. */
-  readonly namespaces?: readonly string[];
+  /** All namespaces, with their labels. */
+  readonly namespaces?: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** Services of every type: their clusterIPs show the Service network. */
   readonly services?: readonly ServiceFacts[];
 }

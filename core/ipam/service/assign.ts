@@ -21,7 +21,7 @@ export function assign({ draft, request, kept, lostFamily }: Settled): "unfinish
   } else if (kept.length === 0 || !isInPool || !addresses.every((address) => includes(kept, address))) {
     allocateRequested(draft, request, kept);
   } else if (familyCount(kept) === 1 && families.secondary) {
-    complete(draft, request, kept[0] as IpAddress, lostFamily);
+    complete(draft, request, kept[0] as IpAddress, { lostFamily, isNew: false });
   } else {
     keep(draft);
   }
@@ -56,7 +56,8 @@ function allocateRequested(draft: Draft, request: ServiceRequest, kept: readonly
     giveUp(draft, held, reason("service.other-addresses-asked", { wanted, held }));
   }
   take(draft, result);
-  if (now.length === 1 && families.secondary) complete(draft, request, now[0] as IpAddress, false);
+  if (now.length === 1 && families.secondary)
+    complete(draft, request, now[0] as IpAddress, { lostFamily: false, isNew: kept.length === 0 });
 }
 
 /** A requested address replaces the first one of its family. Further addresses stay if they are in the same pool. */
@@ -127,35 +128,54 @@ function rejectRequest(draft: Draft, why: Reason, kept: readonly IpAddress[]): v
   }
 }
 
-/** Dual stack with one address: adds the other from the same pool; if that fails, the policy decides. */
-function complete(draft: Draft, request: ServiceRequest, held: IpAddress, lostFamily: boolean): void {
+/**
+ * Dual stack with one address: adds the other from the same pool. If that fails, a Service keeps an address that it had before. Only a new
+ * one with RequireDualStack gets both or none.
+ */
+function complete(
+  draft: Draft,
+  request: ServiceRequest,
+  held: IpAddress,
+  { lostFamily, isNew }: { readonly lostFamily: boolean; readonly isNew: boolean },
+): void {
   const { allocator, claimant } = draft;
   const { families } = request;
   const extended = allocator.extend(draft.holder, held.family === "ipv4" ? "ipv6" : "ipv4");
   if (!("why" in extended)) {
     taken(draft, extended, extended.addresses.slice(-1));
-  } else if (families.bothRequired || lostFamily) {
-    // The pool lost a family: as in MetalLB, another pool with both is better than a single address.
-    const both: FamilyDemand = { ...families, bothRequired: true };
-    const moved = allocator.allocate(claimant, both, request.pool);
-    if ("why" in moved && !families.bothRequired) lackSecond(draft, held, extended);
-    else {
-      if ("why" in moved) draft.release();
-      take(draft, moved);
-    }
-  } else {
+    return;
+  }
+  if (!families.bothRequired && !lostFamily) {
     lackSecond(draft, held, extended);
+    return;
+  }
+  // As in MetalLB, another pool with both families is better than a single address.
+  const both: FamilyDemand = { ...families, bothRequired: true };
+  const moved = allocator.allocate(claimant, both, request.pool);
+  if (!("why" in moved)) {
+    take(draft, moved);
+  } else if (!families.bothRequired) {
+    lackSecond(draft, held, extended);
+  } else if (isNew) {
+    draft.release({ isTentative: true });
+    take(draft, moved);
+  } else {
+    const pools = [...new Set([...extended.waitsFor.pools, ...moved.waitsFor.pools])];
+    lackSecond(draft, held, { ...extended, waitsFor: { pools, addresses: [] } });
   }
 }
 
 function lackSecond(draft: Draft, held: IpAddress, { why, trace, waitsFor }: Refusal): void {
+  const isRequired = draft.view.ipFamilyPolicy === "RequireDualStack";
   if (!draft.trace.some(({ stage, verdict }) => stage === "address" && verdict === "chosen")) keep(draft);
   draft.trace.push(...trace);
-  const missing = reason("service.second-address-missing", {
+  const code = isRequired ? "service.required-address-missing" : "service.second-address-missing";
+  const missing = reason(code, {
     address: formatAddress(held),
     details: reasonText(why),
   });
-  draft.warn("AdditionalAssignFailed", `Cannot assign an additional IP to "${draft.key}"`, missing, "Normal");
+  const type = isRequired ? "Warning" : "Normal";
+  draft.warn("AdditionalAssignFailed", `Cannot assign an additional IP to "${draft.key}"`, missing, type);
   draft.note("blocked", missing);
   draft.waitsFor = waitsFor;
 }

@@ -157,7 +157,7 @@ function observed(decision: Omit<Decision, "events" | "needsWrite">): Converged 
 function predict(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
   const settled = begin(view, allocator, { ...context, phase: "allocating", previous: undefined });
   const { service, pending, trace } = finish(settled).decision;
-  allocator.release(service, { coolDown: false });
+  allocator.release(service, { isTentative: true });
   const why = reason("service.following");
   const step = { stage: "service", subject: service, verdict: "noted", why } as const;
   return observed({

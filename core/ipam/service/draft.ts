@@ -1,5 +1,4 @@
-import type { IpAddress } from "#core/net/mod.ts";
-import { type Reason, reasonText } from "#core/reason/mod.ts";
+import { type Reason, reasonText, reasonTextIn } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, HeldPart, Opening, Sharing, WaitsFor } from "../types.ts";
 import { poolAnnotation } from "./service_key.ts";
@@ -22,8 +21,6 @@ export interface ConvergeContext {
   namespaceLabels(namespace: string): Readonly<Record<string, string>> | undefined;
   /** The decision in force; its events are not repeated. */
   readonly previous: Decision | undefined;
-  /** Addresses that the Service has lost with their pool, and that a pool has again. */
-  readonly returned?: readonly IpAddress[];
   /** The sharing that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
   readonly wantedSharing?: ((service: string) => Sharing) | undefined;
 }
@@ -66,7 +63,11 @@ export class Draft {
     // A reason that was only noted while the Service had an address is news when it takes the address away.
     const isLoss = eventReason === "AllocationFailed" && (previous?.addresses.length ?? 0) > 0;
     if (!isLoss && (stands(previous?.pending) || previous?.trace.some((step) => stands(step.why)))) return;
-    this.events.push({ type, reason: eventReason, message: `${message}: ${reasonText(why)}` });
+    this.events.push({
+      type,
+      reason: eventReason,
+      message: `${message}: ${reasonTextIn(this.view.namespace, why)}`,
+    });
   }
 
   note(
@@ -78,8 +79,8 @@ export class Draft {
     this.trace.push({ stage, subject, verdict, why });
   }
 
-  release(): void {
-    this.openings.push(...this.allocator.release(this.key));
+  release({ isTentative = false } = {}): void {
+    this.openings.push(...this.allocator.release(this.key, { isTentative }));
   }
 
   /** The Service gets no address, and waits for a change that may help. */

@@ -13,13 +13,10 @@ import type { Decision, ExternalAddresses, ServiceView } from "./types.ts";
 
 const none: readonly IpAddress[] = [];
 
-/** `spec.externalIPs` and the `others`, each once, ascending. */
-export function externalIpsOf(
-  { externalIPs = [] }: ServiceView,
-  others: readonly AddressText[] = [],
-): readonly IpAddress[] {
-  if (externalIPs.length + others.length === 0) return none;
-  const all = [...externalIPs, ...others].map(addressOfText);
+/** `spec.externalIPs`, each once, ascending. */
+export function externalIpsOf({ externalIPs }: ServiceView): readonly IpAddress[] {
+  if (!externalIPs) return none;
+  const all = externalIPs.map(addressOfText);
   return all
     .filter((address, at) => all.findIndex((other) => sameAddress(other, address)) === at)
     .sort(compareAddress);

@@ -74,15 +74,6 @@ describe("MetalLB's own scenarios", () => {
     expect(state(allocations)).toEqual({ s1: "10.4.0.1 2001:db8:4::1 (v4)" });
   });
 
-  test("RequireDualStack on a pool of one family has nothing; PreferDualStack has the address again", () => {
-    const allocations = running([v4]);
-    apply(allocations, view("s1", dualStack));
-    apply(allocations, view("s1", { ...dualStack, ipFamilyPolicy: "RequireDualStack" }));
-    expect(state(allocations)).toEqual({ s1: 'pool "v4" has no IPv6 addresses' });
-    apply(allocations, view("s1", dualStack));
-    expect(state(allocations)).toEqual({ s1: "10.4.0.1 (v4)" });
-  });
-
   test("a Service with one address does not jump to a new pool that has both", () => {
     const allocations = running([v6]);
     apply(allocations, view("s1", dualStack));
@@ -121,15 +112,20 @@ describe("MetalLB's own scenarios", () => {
     );
   });
 
-  test("a change from PreferDualStack to RequireDualStack that costs the address has the event AllocationFailed", () => {
+  test("a Service that becomes RequireDualStack keeps its address until a pool has both families", () => {
     const allocations = running([v4]);
     apply(allocations, view("s1", dualStack));
     const decisions = apply(allocations, {
       ...allocations.view("default/s1"),
       ipFamilyPolicy: "RequireDualStack",
     });
-    expect(state(allocations).s1).toContain("has no IPv6 addresses");
-    expect(events(decisions)).toContainEqual(expect.stringContaining("s1: Warning AllocationFailed"));
+    expect(state(allocations)).toEqual({ s1: "10.4.0.1 (v4)" });
+    expect(events(decisions)).toEqual([
+      expect.stringMatching(/^s1: Warning AdditionalAssignFailed.*keeps 10.4.0.1/),
+    ]);
+    expect(state(restart([v4], objects(allocations)))).toEqual({ s1: "10.4.0.1 (v4)" });
+    settleWrites(allocations, allocations.setPools([v4, dual]));
+    expect(state(allocations)).toEqual({ s1: "10.2.0.1 2001:db8:2::1 (w-dual)" });
   });
 
   test("a released address goes to Services without any before those that want a second one", () => {

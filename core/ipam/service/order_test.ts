@@ -1,6 +1,16 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { apply, asks, pool, restart, running, settleWrites, state, view } from "../testing/mod.ts";
+import {
+  addressTexts,
+  apply,
+  asks,
+  pool,
+  restart,
+  running,
+  settleWrites,
+  state,
+  view,
+} from "../testing/mod.ts";
 
 const lan = (last: number) => [pool("lan", [`10.0.0.1-10.0.0.${last}`])];
 const pin = (last: number, more = {}) => asks({ loadBalancerIPs: `10.0.0.${last}`, ...more });
@@ -22,7 +32,9 @@ const occasions = {
   "the controller starts": (services) => restart(lan(6), services),
   "addresses become free": (services) => {
     const allocations = running(lan(6));
-    apply(allocations, view("holder", asks({ addresses: "6" })), ...services);
+    // A Service's last address counts as released first.
+    const ingress = addressTexts(...[6, 5, 4, 3, 2, 1].map((last) => `10.0.0.${last}`));
+    apply(allocations, view("holder", { ...asks({ addresses: "6" }), ingress }), ...services);
     settleWrites(allocations, allocations.remove("default/holder"));
     return allocations;
   },

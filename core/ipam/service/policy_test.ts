@@ -149,9 +149,9 @@ describe("metallb.io/quota-per-namespace", () => {
       "team/t5": refused("team", 1),
     });
     settleWrites(allocations, allocations.remove("team/t4"));
-    expect(state(allocations)).toMatchObject({ "team/t5": "10.0.0.2 (p)", s3: refused("default", 2) });
+    expect(state(allocations)).toMatchObject({ "team/t5": "10.0.0.3 (p)", s3: refused("default", 2) });
     settleWrites(allocations, allocations.remove("default/s2"));
-    expect(state(allocations)).toMatchObject({ s3: "10.0.0.1 (p)" });
+    expect(state(allocations)).toMatchObject({ s3: "10.0.0.4 (p)" });
   });
 });
 

@@ -33,7 +33,7 @@ export interface ServiceRequest {
   readonly addresses: readonly IpAddress[];
   /** `spec.externalIPs` of the wanted families, as a gateway's controller writes them; allocated if they are in a pool and free. */
   readonly preferred: readonly IpAddress[];
-  /** The addresses that the Service asks another load balancer for, or has lost with their pool. They may come from any pool that serves the Service. */
+  /** The addresses that the Service asks another load balancer for. They may come from any pool that serves the Service. */
   readonly asked: readonly IpAddress[];
   /** The fault in the requested addresses. */
   readonly wrong?: Reason;
@@ -54,10 +54,7 @@ export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest 
     count: typeof count === "number" ? count : undefined,
     addresses: Array.isArray(requested) ? requested.map(placed) : [],
     preferred: ofFamilies(view.externalIPs?.map(addressOfText), families),
-    asked: ofFamilies(
-      [...(foreignRequest(view)?.addresses ?? []), ...(draft.context.returned ?? [])],
-      families,
-    ),
+    asked: ofFamilies(foreignRequest(view)?.addresses, families),
     wrong,
     pool,
   };

@@ -45,17 +45,12 @@
 
 import { assert } from "#core/bytes/mod.ts";
 import { annotationsAsLabels, type Pool, serviceAnnotations, unknownAnnotations } from "#core/config/mod.ts";
-import {
-  type AddressText,
-  formatAddress,
-  type IpAddress,
-  parseAddress,
-  parseAddresses,
-} from "#core/net/mod.ts";
+import { addressOfText, type IpAddress, parseAddress, parseAddresses } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import type { Remembered } from "../address_memory.ts";
 import { Allocator } from "../allocator.ts";
-import { addTo } from "../cool_down.ts";
+import { addTo } from "../set_maps.ts";
 import type { NetworkAddresses, Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
 import { begin, type Converged, claimantOf, converge, differs, finish, sameDecision } from "./converge.ts";
@@ -64,8 +59,8 @@ import { externalIpsOf, withExternal } from "./external_ips.ts";
 import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
 import { familiesOf, requestOf, sameRequest, sharingOf } from "./request.ts";
-import { serviceKey } from "./service_key.ts";
-import { lacksRequiredFamily, type Settled } from "./settle.ts";
+import { poolAnnotation, serviceKey } from "./service_key.ts";
+import type { Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
 import type { Decision, ServiceAllocationsOptions, ServiceEvent, ServiceView } from "./types.ts";
 import { unmetSettings } from "./unmet.ts";
@@ -113,8 +108,6 @@ export class ServiceAllocations {
   readonly #outdated = new Set<string>();
   /** Services that got the address which they request, and have yet to get their further ones. */
   readonly #unfinished = new Set<string>();
-  /** The addresses that Services have lost because no pool had them any more. A Service without an address prefers them. */
-  readonly #lost: Map<string, readonly IpAddress[]>;
   #now: SteadyMs = 0;
   #predictAt: SteadyMs = Infinity;
   readonly #namespaceLabels = (namespace: string) => this.#namespaces.get(namespace);
@@ -124,7 +117,7 @@ export class ServiceAllocations {
   /** A prediction passes the real allocations as `basis`, for what the Services' objects do not show. */
   constructor(options: ServiceAllocationsOptions = {}, basis?: ServiceAllocations) {
     this.#options = options;
-    this.#lost = new Map(basis ? basis.#lost : []);
+    if (basis) this.allocator.record.memory.replace(basis.allocator.record.memory.all());
     this.#pools = new PoolsInForce(this.allocator, options.restoreMs ?? 0);
     this.#sharingGrace = new SharingGrace(options.sharingGraceMs ?? 0);
   }
@@ -150,6 +143,12 @@ export class ServiceAllocations {
   setNetwork(network: NetworkAddresses): Decision[] {
     const opened = this.allocator.reservations.setNetwork(network);
     return this.#phase === "allocating" ? this.#reconsider([], opened) : this.#follow([]);
+  }
+
+  /** Takes who had addresses before from a stored record (address_record.ts). No Service loses an address by that. */
+  remember(entries: readonly Remembered[]): Decision[] {
+    this.allocator.record.remember(entries, this.#now);
+    return this.#phase === "allocating" ? this.#reconsider([...this.#waiting.services()]) : this.#follow([]);
   }
 
   /** Sets the current time, epoch milliseconds: ends cool-downs, grace periods, and the wait for missing pools. */
@@ -200,10 +199,13 @@ export class ServiceAllocations {
   setNamespace(name: string, labels: Labels | undefined): Decision[] {
     if (labels) this.#namespaces.set(name, labels);
     else this.#namespaces.delete(name);
+    const { reservations } = this.allocator;
+    const listing = reservations.listingServices().filter((key) => this.view(key)?.namespace === name);
+    const openings = listing.flatMap((key) => this.#setExternal(key, this.#view(key)));
     // Adopted Services are decided again at the start, when all labels are known.
     if (!this.#selectsNamespaces || this.#phase !== "allocating") return [];
     const inside = [...this.#entries].filter(([, { view }]) => view.namespace === name).map(([key]) => key);
-    return this.#reconsider(inside);
+    return this.#reconsider(inside, openings);
   }
 
   /** A caller that keeps the key too passes its copy, which saves memory. */
@@ -215,7 +217,7 @@ export class ServiceAllocations {
     }
     if (!this.#skipped.delete(key)) return this.#upsert(view, key);
     // The Service takes its addresses back before the waiting ones can choose.
-    const unreserved = this.#setExternal(key, []);
+    const unreserved = this.#setExternal(key, undefined);
     const own = this.#upsert(view, key);
     return this.#phase === "allocating" ? [...own, ...this.#reconsider([], unreserved)] : own;
   }
@@ -227,7 +229,7 @@ export class ServiceAllocations {
 
   /** Reads everything that a decision reads of the Service, and changes nothing. An exception here harms no other Service. */
   #readAlone(view: ServiceView, key: string): void {
-    externalIpsOf(view, view.ingress);
+    for (const text of [...(view.externalIPs ?? []), ...view.ingress]) addressOfText(text);
     const known = this.#entries.get(key);
     if (known?.decision && sameRequest(known.view, view)) return;
     const context = this.#context(key);
@@ -248,8 +250,8 @@ export class ServiceAllocations {
     ]);
     const addresses = [...texts].flatMap((text) => parseAddress(text) ?? []);
     this.#skipped.set(key, { error });
-    const openings = [...this.allocator.release(key, { coolDown: false }), ...this.#forget(key)];
-    openings.push(...this.#setExternal(key, addresses));
+    const openings = [...this.allocator.release(key, { isTentative: true }), ...this.#forget(key)];
+    openings.push(...this.#setExternal(key, undefined, addresses));
     return this.#phase === "allocating" ? this.#reconsider([], openings) : [];
   }
 
@@ -262,7 +264,7 @@ export class ServiceAllocations {
     // An address that another load balancer gave out is in use, like an external IP.
     const isForeign = this.isForeign(view) || this.isForeign(entry.view);
     if (isForeign || (isNewRequest && (view.externalIPs || entry.view.externalIPs)))
-      openings.push(...this.#setExternal(key, externalIpsOf(view, this.isForeign(view) ? view.ingress : [])));
+      openings.push(...this.#setExternal(key, view));
     const rivals = this.#takeRivals(known?.view);
     entry.view = view;
     this.#entries.set(key, entry);
@@ -328,26 +330,6 @@ export class ServiceAllocations {
     return this.#entries.get(service)?.view;
   }
 
-  /** The addresses that the Service has lost with their pool, and does not have although a pool has them again. */
-  returnedAddresses(service: string): AddressText[] {
-    return this.#returned(service).map(formatAddress);
-  }
-
-  #returned(service: string): IpAddress[] {
-    return this.#lost.get(service)?.filter((address) => this.allocator.poolOf(address)) ?? [];
-  }
-
-  #rememberLoss(service: string, before: Decision | undefined, { addresses }: Decision): void {
-    const left = parseAddresses(before?.addresses.filter((address) => !addresses.includes(address)));
-    const lost = left.filter((address) => !this.allocator.poolOf(address));
-    if (lost.length > 0) this.#lost.set(service, lost);
-    else if (
-      left.length > 0 ||
-      this.returnedAddresses(service).some((address) => addresses.includes(address))
-    )
-      this.#lost.delete(service);
-  }
-
   /** The pools that the Service could name to get an address now. */
   poolsFor(service: string): string[] {
     const view = this.view(service);
@@ -376,7 +358,7 @@ export class ServiceAllocations {
     for (const [key, entry] of this.#entries) {
       this.#waiting.remove(key);
       this.#sharingGrace.end(key);
-      this.allocator.release(key, { coolDown: false });
+      this.allocator.release(key, { isTentative: true });
       delete entry.decision;
     }
   }
@@ -450,11 +432,11 @@ export class ServiceAllocations {
       // The Service must not be served before its turn.
       this.#waiting.remove(key);
       const waiter = this.#waiter(key, rankOf(each, each.kept), each.kept);
-      return { each, waiter, isAtRisk: lacksRequiredFamily(each) };
+      return { each, waiter };
     });
-    settled.sort((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk) || compareWaiters(a.waiter, b.waiter));
-    const { first = [], others = [] } = Object.groupBy(settled, ({ isAtRisk, waiter }) =>
-      isAtRisk || waiter.rank <= ranks.formerAddress ? "first" : "others",
+    settled.sort((a, b) => compareWaiters(a.waiter, b.waiter));
+    const { first = [], others = [] } = Object.groupBy(settled, ({ waiter }) =>
+      waiter.rank <= ranks.formerAddress ? "first" : "others",
     );
     // Two rounds, because a Service that moves to its pin may leave the pin of another.
     for (const round of [first, others])
@@ -507,12 +489,22 @@ export class ServiceAllocations {
     else this.#sharingChanged(key);
     if (!sameDecision(entry.decision, decision)) {
       this.#holdersChanged(key, entry.decision, decision);
-      this.#rememberLoss(key, entry.decision, decision);
+      this.#noteLoss(entry, decision);
       const earlier = changes.get(key)?.events;
       changes.set(key, earlier ? { ...decision, events: [...earlier, ...decision.events] } : decision);
     }
     entry.decision = decision.events.length > 0 ? { ...decision, events: noEvents } : decision;
     return reopened.length > 0 ? [...openings, ...reopened] : openings;
+  }
+
+  /** Call it while the entry still has the decision before. */
+  #noteLoss({ view, decision: before }: Entry, { service, addresses, pending }: Decision): void {
+    const { memory } = this.allocator.record;
+    const had = before?.addresses ?? view.ingress;
+    const pool = before?.pool ?? view.annotations[poolAnnotation];
+    if (addresses.length > 0 || view.type !== "LoadBalancer") memory.setLoss(service, undefined);
+    else if (pending && had.length > 0 && pool !== undefined)
+      memory.setLoss(service, { addresses: had, pool });
   }
 
   /** Only the status changed: checks whether it matches the decision. */
@@ -529,15 +521,25 @@ export class ServiceAllocations {
     this.#holdersChanged(key, this.decision(key));
     this.#sharingChanged(key);
     this.#entries.delete(key);
-    this.#lost.delete(key);
     this.#waiting.remove(key);
-    return [...this.#setExternal(key, []), ...this.allocator.release(key)];
+    this.allocator.record.memory.setLoss(key, undefined);
+    return [...this.#setExternal(key, undefined), ...this.allocator.release(key)];
   }
 
-  /** Reserves the Service's external IPs. Other Services that hold one of them are told so. */
-  #setExternal(service: string, addresses: readonly IpAddress[]): Opening[] {
-    const openings = this.allocator.reservations.setExternal({ service, addresses });
-    for (const address of [...addresses, ...openings.map((each) => each.address)]) {
+  /** Reserves the Service's external IPs, and the addresses that it has from elsewhere. Other Services that hold one are told so. */
+  #setExternal(
+    service: string,
+    view: ServiceView | undefined,
+    foreign: readonly IpAddress[] = view && this.isForeign(view) ? view.ingress.map(addressOfText) : [],
+  ): Opening[] {
+    const { reservations } = this.allocator;
+    const listed = view ? externalIpsOf(view) : [];
+    const claimant = view?.externalIPs && claimantOf(view, this.#context(service));
+    const openings = [
+      ...reservations.setExternal({ service, addresses: listed }, claimant),
+      ...reservations.setForeign({ service, addresses: foreign }),
+    ];
+    for (const address of [...listed, ...foreign, ...openings.map((each) => each.address)]) {
       this.#markOutdated(this.allocator.holdersOf(address)?.services ?? [], service);
     }
     return openings;
@@ -584,7 +586,6 @@ export class ServiceAllocations {
       loadBalancerClass,
       namespaceLabels: this.#namespaceLabels,
       previous: this.#entries.get(key)?.decision,
-      returned: this.#returned(key),
       wantedSharing:
         this.#phase === "allocating" && this.#sharingGrace.allows(key, this.#now)
           ? this.#wantedSharing

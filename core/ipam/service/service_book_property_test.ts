@@ -201,7 +201,7 @@ function checkUnmoved(
     // It keeps another address only until a pool has the requested one.
     const asked = serviceAnnotations.loadBalancerIps.text(object) ?? "";
     if (asked !== "" && had.length > 0 && !had.includes(asked)) continue;
-    // While its request cannot be met, it may have only one of two required addresses. Later it needs both.
+    // It moves as soon as another pool has both required families.
     if (object.ipFamilyPolicy === "RequireDualStack" && had.length === 1) continue;
     const stays = had.every((text) =>
       world.pools.some(
@@ -307,22 +307,4 @@ test("free addresses serve the oldest pending first, whatever freed them", () =>
       },
     ),
   );
-});
-
-test("a Service that needs its second address to keep the first gets it before those that wait", () => {
-  const both = [pool("b", ["10.0.0.1/32", "2001:db8::1/128"])];
-  const allocations = running(both);
-  const annotations = { "metallb.io/address-pool": "b" };
-  settleWrites(
-    allocations,
-    allocations.upsert(view("web", { ...dualStack, ipFamilyPolicy: "RequireDualStack", annotations })),
-  );
-  settleWrites(
-    allocations,
-    allocations.upsert(view("new", { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] })),
-  );
-  settleWrites(allocations, allocations.setPools([pool("a", ["10.0.0.1/32"])]));
-  expect(allocations.decision("default/web")?.addresses).toEqual(["10.0.0.1"]);
-  settleWrites(allocations, allocations.setPools(both));
-  expect(allocations.decision("default/web")?.addresses).toEqual(["10.0.0.1", "2001:db8::1"]);
 });

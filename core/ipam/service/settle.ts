@@ -177,11 +177,6 @@ export function giveUp(draft: Draft, address: string, why: Reason): void {
   draft.warn("ClearAssignment", `Address ${address} of "${draft.key}" is given up`, why, "Normal");
 }
 
-/** Such a Service loses the address that it has unless it gets the other, so it comes before those that wait. */
-export function lacksRequiredFamily({ request, kept }: Settled): boolean {
-  return request?.families.bothRequired === true && familyCount(kept) === 1;
-}
-
 export function includes(all: readonly IpAddress[], address: IpAddress): boolean {
   return all.some((other) => sameAddress(address, other));
 }

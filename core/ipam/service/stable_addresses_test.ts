@@ -311,7 +311,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
 
   test.each([
     ["gets the second family", ["10.0.0.1/32", "2001:db8::1/128"], ["10.0.0.1", "2001:db8::1"]],
-    ["loses it without a second family", ["10.0.0.1/32"], []],
+    ["still keeps it without a second family", ["10.0.0.1/32"], ["10.0.0.1"]],
   ])(
     "RequireDualStack keeps one address until the requested pool has it, and then %s",
     (_, ranges, ingress) => {

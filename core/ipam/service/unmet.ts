@@ -12,7 +12,7 @@ import type { Refusal } from "../types.ts";
 import { addressesAfterMove, isUnderWay } from "./assign.ts";
 import { hostNameOf } from "./dhcp_identity.ts";
 import type { Draft } from "./draft.ts";
-import { decideExternal } from "./external_ips.ts";
+import { decideExternal, externalIpsOf } from "./external_ips.ts";
 import { familiesOf, requestOf, type ServiceRequest } from "./request.ts";
 import { familyCount, includes, isServed } from "./settle.ts";
 
@@ -28,18 +28,18 @@ interface Unmet {
 /** The reasons are findings of the problem table. The draft is only read, and is of no use afterwards. */
 export function unmetSettings(draft: Draft): Reason[] {
   const isHolder = draft.view.type === "LoadBalancer" && isServed(draft) && draft.heldBefore.length > 0;
-  if (!isHolder) return unannouncedExternalIps(draft);
-  return [
-    ...unmetRequest(draft),
-    ...keptAddresses(draft),
-    ...unusedHostName(draft),
-    ...unannouncedExternalIps(draft),
-  ];
+  const external = [...trespassingExternalIps(draft), ...unannouncedExternalIps(draft)];
+  if (!isHolder) return external;
+  return [...unmetRequest(draft), ...keptAddresses(draft), ...unusedHostName(draft), ...external];
 }
 
 function unmetRequest(draft: Draft): Reason[] {
   const held = draft.allocator.addressesOf(draft.key);
-  const { setting = "", wanted = "", cause } = ownRequest(draft, held) ?? reservation(draft, held) ?? {};
+  const {
+    setting = "",
+    wanted = "",
+    cause,
+  } = ownRequest(draft, held) ?? requiredFamily(draft, held) ?? reservation(draft, held) ?? {};
   if (!cause || isUnderWay(cause)) return [];
   const params = { setting, wanted, held: held.map(formatAddress).join(", ") };
   return [withCause("service.request-unmet", params, cause)];
@@ -78,6 +78,12 @@ function contradictedSetting(
   if (pool !== undefined && pool !== heldBefore[0]?.pool) return { setting: addressPool.name, wanted: pool };
   const lacksFamily = wrong && families.secondary && familyCount(held) === 1;
   return lacksFamily ? { setting: "spec.ipFamilies", wanted: "IPv4, IPv6" } : undefined;
+}
+
+function requiredFamily({ allocator, claimant, view }: Draft, held: readonly IpAddress[]): Unmet | undefined {
+  if (view.ipFamilyPolicy !== "RequireDualStack" || familyCount(held) !== 1) return undefined;
+  const cause = refusalOf(allocator.findFurther(claimant, held[0]?.family === "ipv4" ? "ipv6" : "ipv4"));
+  return { setting: "spec.ipFamilyPolicy", wanted: view.ipFamilyPolicy, cause };
 }
 
 function furtherAddresses(
@@ -133,6 +139,17 @@ function unusedHostName({ allocator, heldBefore, key, view }: Draft): Reason[] {
     Object.entries(pool.dhcp.clients ?? {}).find((client) => hostNameOf(...client) === hostName) ?? [];
   if (holder === key) return [];
   return [noEffect(dhcpHostName.name, reason("dhcp.host-name-taken", { hostName, holder }))];
+}
+
+/** The service proxy knows nothing of pools, so it may give the Service the traffic of the one that has the address. */
+function trespassingExternalIps({ allocator, claimant, key, view }: Draft): Reason[] {
+  return externalIpsOf(view).flatMap((address) => {
+    const [holder] = allocator.holdersOf(address)?.services ?? [];
+    const cause = holder !== undefined && holder !== key && allocator.poolRefusal(claimant, address);
+    if (!cause) return [];
+    const params = { setting: "spec.externalIPs", address: formatAddress(address), holder };
+    return withCause("service.external-ip-of-other", params, cause);
+  });
 }
 
 /** An external IP in no pool may reach the nodes by other means, and one that a Service holds is announced for that Service. */

@@ -9,14 +9,14 @@ import { assert } from "#core/bytes/mod.ts";
 import { firstIndex } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddresses } from "#core/net/mod.ts";
 import type { Allocator } from "../allocator.ts";
-import { addTo, removeFrom } from "../cool_down.ts";
+import { addTo, removeFrom } from "../set_maps.ts";
 import type { Opening, WaitsFor } from "../types.ts";
 import { includes, type Settled } from "./settle.ts";
 
 /** The most constrained Services choose first. */
 export const ranks = {
   pinnedAddress: 0,
-  /** The Service asks another load balancer for an address or has had one, and takes any address if that one is not free. */
+  /** The Service asks another load balancer for an address, or has a former or reserved one. It takes any address if that one is not free. */
   formerAddress: 1,
   sharingKey: 2,
   namedPool: 3,
@@ -29,7 +29,8 @@ export type WaitingRank = (typeof ranks)[keyof typeof ranks];
 export function rankOf({ request, draft }: Settled, held: readonly IpAddress[]): WaitingRank {
   if (request?.addresses.some((address) => !includes(held, address))) return ranks.pinnedAddress;
   if (held.length > 0) return ranks.furtherAddress;
-  if (request?.asked.length) return ranks.formerAddress;
+  const hasOwn = request && draft.allocator.hasOwnAddress(draft.claimant, request.families, request.pool);
+  if (hasOwn || request?.asked.length) return ranks.formerAddress;
   if (draft.claimant.sharing.key !== "") return ranks.sharingKey;
   return request?.pool === undefined ? ranks.anyAddress : ranks.namedPool;
 }

@@ -1,6 +1,7 @@
 import type { ProblemRow } from "../row.ts";
 import {
   addRange,
+  anotherAddress,
   editable,
   exclude,
   finding,
@@ -135,10 +136,24 @@ export const poolRows = {
     },
   },
   "lint.subnet-edge": {
-    ...takenAddress,
+    ...reportedFinding,
+    effect: "unreachable",
     text: {
-      en: "{range} contains {address}, the network or broadcast address of the nodes' subnet {subnet}. A Service that gets it cannot be reached",
-      ko: "{range} 범위에 노드 서브넷 {subnet}의 네트워크 주소 또는 브로드캐스트 주소({address})가 있습니다. 이 주소를 받은 서비스에는 접속할 수 없습니다",
+      en: "{address} is the network, broadcast or anycast address of the nodes' subnet. Clients do not reach the Service there",
+      ko: "서비스의 주소({address})가 노드 서브넷의 네트워크, 브로드캐스트 또는 애니캐스트 주소여서 클라이언트가 접속할 수 없습니다",
+    },
+    remedy: anotherAddress,
+  },
+  "lint.reservation-refused": {
+    ...objectFinding,
+    action: "remedy.edit",
+    text: {
+      en: "Service {service} can never get the address that is reserved for it. The reason is that {details}",
+      ko: "{service} 서비스는 자신에게 예약된 주소를 받을 수 없습니다. 원인: {details}",
+    },
+    remedy: {
+      en: "Correct or remove the reservation, or let the pool serve that Service",
+      ko: "예약을 고치거나 지우세요. 또는 풀이 그 서비스에 주소를 할당할 수 있게 하세요",
     },
   },
   "lint.gateway": {

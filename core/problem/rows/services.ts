@@ -1,6 +1,7 @@
 import type { ProblemRow } from "../row.ts";
 import {
   correctTargetPort,
+  editable,
   fault,
   finding,
   objectFinding,
@@ -48,6 +49,17 @@ export const serviceRows = {
       ko: "서비스의 요청을 고치거나 빈 주소가 있는 풀을 마련하세요. 각 풀의 결과는 metallb explain에 나옵니다",
     },
   },
+  "service.address-lost": {
+    ...fault,
+    kind: "service-pending",
+    severity: "critical",
+    effect: "unreachable",
+    text: { en: "the Service has lost its address", ko: "서비스가 주소를 잃었습니다" },
+    remedy: {
+      en: "Undo the change that took the address, for example by creating the pool again. The Service then gets its address back",
+      ko: "풀을 다시 만드는 등, 주소를 잃게 한 변경을 되돌리세요. 그러면 서비스가 주소를 돌려받습니다",
+    },
+  },
   "service.request-unmet": {
     ...objectFinding,
     text: {
@@ -68,6 +80,17 @@ export const serviceRows = {
     remedy: {
       en: "Move the Service to another address with metallb.io/loadBalancerIPs, or correct the pool's annotation",
       ko: "metallb.io/loadBalancerIPs로 서비스를 다른 주소로 옮기거나 풀의 애너테이션을 고치세요",
+    },
+  },
+  "service.external-ip-of-other": {
+    ...editable,
+    text: {
+      en: "{setting} lists {address}, which belongs to Service {holder}. The service proxy may give this Service that traffic, although {details}",
+      ko: "{setting}에 {holder} 서비스의 주소({address})가 있습니다. 서비스 프록시가 그 트래픽을 이 서비스로 보낼 수 있습니다. 이 서비스가 그 주소를 쓸 수 없는 이유: {details}",
+    },
+    remedy: {
+      en: "Remove the address from spec.externalIPs. To forbid that field, enable the API server's admission plugin DenyServiceExternalIPs",
+      ko: "spec.externalIPs에서 그 주소를 지우세요. 이 필드를 금지하려면 API 서버의 어드미션 플러그인 DenyServiceExternalIPs를 켜세요",
     },
   },
   "service.unannounced": {

@@ -19,6 +19,11 @@ export const addressesTexts = {
     'the Service requests pool "{wanted}", but its address {address} is from pool "{actual}"',
   "service.second-address-missing":
     "ipFamilyPolicy is PreferDualStack, but there is no second address beside {address}: {details}",
+  "service.required-address-missing":
+    "ipFamilyPolicy is RequireDualStack, but no pool can give both families. The Service keeps {address}: {details}",
+  "service.pool-deleted": 'the Service has lost {address}, because pool "{pool}" was deleted',
+  "service.range-removed":
+    'the Service has lost {address}, because that address was removed from pool "{pool}"',
   "service.assigned": 'address {address} assigned from pool "{pool}"',
   "service.kept": 'address {address} kept, from pool "{pool}"',
   "pool.none": "no IPAddressPool is configured in the namespace of the controller",
@@ -62,6 +67,8 @@ export const addressesTexts = {
   "address.buggy": 'address {address} ends in .0 or .255, which pool "{pool}" avoids (avoidBuggyIPs)',
   "address.excluded": 'pool "{pool}" excludes address {address} (metallb.io/exclude-addresses)',
   "address.reserved": 'pool "{pool}" reserves address {address} for {service}',
+  "address.former": "the Service had address {address} before, and gets it back",
+  "address.reused": "address {address} was last used by {service}, whose clients may still call it",
   "address.cooling":
     'address {address} was released less than {seconds} s ago; pool "{pool}" waits that long before it allocates it again (metallb.io/reuse-after)',
   "address.kept-excluded":

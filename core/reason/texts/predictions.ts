@@ -14,8 +14,6 @@ export const predictionsTexts = {
     "node {node} stops answering on {interfaces}; clients on that network lose the addresses",
   "predict.pinned": "the Service asks for {wanted} with {setting} and accepts nothing else, but {details}",
   "predict.from-network": 'pool "{pool}" gets its addresses from the network',
-  "predict.cool-down":
-    'pool "{pool}" has addresses that are cooling down, so Services may get other ones than shown, or wait',
   "connections.kept":
     "node {to} forwards open connections to node {from}, which serves them for up to {duration}",
   "connections.share":

@@ -14,6 +14,7 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import { withAnsweringInterface } from "../addresses_on_nodes.ts";
 import { endsByItself, isJustCreated, missingOf, whyUnannounced } from "../announcements.ts";
+import { whyLost } from "../lost_addresses.ts";
 import { startsWithoutPods, whyNoPods } from "../missing_pods.ts";
 import { isSilenced } from "../objects.ts";
 import { fullPools } from "../pool_refusals.ts";
@@ -44,7 +45,8 @@ const affectedServices = byService((state, record) => {
   if (!found || endsByItself(found.why)) return undefined;
   const affected = found.code === "announce.no-endpoints" ? withoutPods(state, record, found) : found;
   if (!affected) return undefined;
-  const since = status === "pending" ? state.allocations.view(key)?.creationTimestampMs : record.since;
+  const since =
+    found.code === "service.pending" ? state.allocations.view(key)?.creationTimestampMs : record.since;
   return { ...affected, key, since, order, rank: statusOrder.indexOf(status) };
 });
 
@@ -77,6 +79,8 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
   const { key, status, since } = record;
   if (stuckDeletions(state).has(key)) return undefined;
   if (status === "pending") {
+    const lost = whyLost(state, key);
+    if (lost) return { code: "service.address-lost", why: lost, pool: undefined };
     const { pending: why, trace = [] } = state.allocations.decision(key) ?? {};
     return { code: "service.pending", why, pool: fullPools(trace)[0] };
   }

@@ -16,7 +16,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
 import type { Family } from "#core/net/mod.ts";
-import { parseAddress } from "#core/net/mod.ts";
+import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import { familyOf } from "#core/traffic/mod.ts";
@@ -74,6 +74,7 @@ export function obstacleOf(state: ClusterState, service: string): Detected | und
   return (
     withoutPort(state, service) ??
     usedByOtherHost(state, service) ??
+    onSubnetEdge(state, service) ??
     outsideSubnet(state, service) ??
     unanswered(state).get(service) ??
     discardingRouter(state, service) ??
@@ -91,7 +92,7 @@ export function unreachableProblems(state: ClusterState): Detected[] {
   const obstacles = inOrder(unreachableServices(state));
   return [
     ...obstacles.filter(({ code }) => code === "pods.all-on-dead-node").slice(0, 1),
-    ...obstacles.filter(({ code }) => code === "service.outside-subnet"),
+    ...obstacles.filter(({ code }) => code === "service.outside-subnet" || code === "lint.subnet-edge"),
     ...inOrder(unservedPorts(state)),
     ...inOrder(unanswered(state)),
     ...discardingRouters(state).map(({ problem }) => problem),
@@ -148,6 +149,19 @@ function usedByOtherHost(state: ClusterState, service: string): Detected | undef
       return { code: "conflict.owned", subject: { kind: "Address", name }, why };
   }
   return undefined;
+}
+
+const subnetEdges = computedTable(
+  (state) => new Map(state.subnetEdges.map((address) => [formatAddress(address), true])),
+);
+
+/** Automatic allocation skips such an address, but a Service can request it, or get it before a speaker has reported the subnet. */
+function onSubnetEdge(state: ClusterState, service: string): Detected | undefined {
+  const address = state.groups.addressesOf(service).find((each) => subnetEdges(state).has(each));
+  if (address === undefined) return undefined;
+  const pool = { kind: "IPAddressPool", name: state.allocations.announced(service)?.pool ?? "" } as const;
+  const problem = problemOf("lint.subnet-edge", { kind: "Service", name: service }, { address });
+  return isSilenced(state, problem) || isSilenced(state, { ...problem, subject: pool }) ? undefined : problem;
 }
 
 const unanswered = computedTable((state) => {

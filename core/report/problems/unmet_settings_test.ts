@@ -52,6 +52,7 @@ describe.each(["leader", "standby"])("the %s", (role) => {
     [{ annotations: { [fromPool]: "small" } }, `${fromPool} pool.exhausted`],
     [{ annotations: { [pin]: "192.0.2.2", [fromPool]: "small" } }, `${fromPool} address.other-pool`],
     [{ annotations: { [pin]: "192.0.2.2" }, ...dualStack }, "spec.ipFamilies address.family"],
+    [{ ...dualStack, ipFamilyPolicy: "RequireDualStack" }, "spec.ipFamilyPolicy pool.no-family"],
     [
       { annotations: { "metallb.io/addresses": "3" }, ingress: ["192.0.2.2", "192.0.2.3"] },
       "metallb.io/addresses pool.exhausted",

@@ -113,6 +113,7 @@ export const overviewSchema = v.object({
     total: count,
     assigned: count,
     pending: count,
+    lost: v.optional(about("Those of `pending` that have lost their address, and so are down", count)),
     reachable: about("Announced, and nothing is known that keeps clients from them", count),
     losing: v.optional(about("Reachable, but a share of their requests fails", count)),
     mayLose: v.optional(about("Those of `losing` for which that is not certain", count)),
@@ -128,6 +129,12 @@ export const overviewSchema = v.object({
 });
 export type Overview = v.InferOutput<typeof overviewSchema>;
 
-export function downCount({ assigned, reachable, starting = 0, paused = 0 }: Overview["services"]): number {
-  return assigned - reachable - starting - paused;
+export function downCount({
+  assigned,
+  reachable,
+  starting = 0,
+  paused = 0,
+  lost = 0,
+}: Overview["services"]): number {
+  return assigned - reachable - starting - paused + lost;
 }

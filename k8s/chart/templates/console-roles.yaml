@@ -18,6 +18,10 @@ rules:
     resources: [configmaps]
     resourceNames: [kube-proxy, metallb-history, metallb-incidents, metallb-safe-mode]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-addresses]
+    verbs: [list]
   # Without BGPPeers, which can hold passwords.
   - apiGroups: [metallb.io]
     resources:
@@ -66,4 +70,8 @@ rules:
     resources: [configmaps]
     resourceNames: [kube-proxy, metallb-history, metallb-incidents]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-addresses]
+    verbs: [list]
 {{- end }}

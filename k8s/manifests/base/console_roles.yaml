@@ -16,6 +16,10 @@ rules:
     resources: [configmaps]
     resourceNames: [kube-proxy, metallb-history, metallb-incidents, metallb-safe-mode]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-addresses]
+    verbs: [list]
   # Without BGPPeers, which can hold passwords.
   - apiGroups: [metallb.io]
     resources:
@@ -63,3 +67,7 @@ rules:
     resources: [configmaps]
     resourceNames: [kube-proxy, metallb-history, metallb-incidents]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-addresses]
+    verbs: [list]

@@ -160,6 +160,11 @@ rules:
     resources: [configmaps]
     resourceNames: [metallb-chart-status]
     verbs: [list, watch]
+  # The record of who has, or had last, each address.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-addresses]
+    verbs: [list, watch, create, patch]
   # The recent history, and the record of incidents.
   - apiGroups: [""]
     resources: [configmaps]

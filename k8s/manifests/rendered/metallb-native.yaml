@@ -2176,6 +2176,17 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
+  - metallb-addresses
+  resources:
+  - configmaps
+  verbs:
+  - list
+  - watch
+  - create
+  - patch
+- apiGroups:
+  - ""
+  resourceNames:
   - metallb-history
   - metallb-incidents
   resources:
@@ -2363,6 +2374,14 @@ rules:
   - configmaps
   verbs:
   - get
+- apiGroups:
+  - ""
+  resourceNames:
+  - metallb-addresses
+  resources:
+  - configmaps
+  verbs:
+  - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -2396,6 +2415,14 @@ rules:
   - configmaps
   verbs:
   - get
+- apiGroups:
+  - ""
+  resourceNames:
+  - metallb-addresses
+  resources:
+  - configmaps
+  verbs:
+  - list
 - apiGroups:
   - metallb.io
   resources:

@@ -20,6 +20,10 @@ export const addressesKo = {
     '서비스가 "{wanted}" 풀을 요청했지만 현재 주소 {address}의 풀은 "{actual}"입니다',
   "service.second-address-missing":
     "ipFamilyPolicy가 PreferDualStack이지만 {address} 외에 두 번째 주소가 없습니다: {details}",
+  "service.required-address-missing":
+    "ipFamilyPolicy가 RequireDualStack이지만 두 IP 패밀리를 모두 줄 수 있는 풀이 없습니다. 서비스는 {address} 주소를 유지합니다: {details}",
+  "service.pool-deleted": "“{pool}” 풀이 삭제되어 서비스가 {address} 주소를 잃었습니다",
+  "service.range-removed": "{address} 주소가 “{pool}” 풀에서 빠져 서비스가 그 주소를 잃었습니다",
   "service.assigned": '"{pool}" 풀에서 {address} 주소를 할당했습니다',
   "service.kept": '"{pool}" 풀의 {address} 주소를 계속 사용합니다',
   "pool.none": "컨트롤러의 네임스페이스에 IPAddressPool이 하나도 없습니다",
@@ -36,6 +40,9 @@ export const addressesKo = {
     '"{namespace}" 네임스페이스가 "{pool}" 풀의 쿼터를 모두 썼습니다. 사용 중 {held}개, 쿼터 {limit}개(metallb.io/quota-per-namespace)',
   "address.excluded": '"{pool}" 풀은 {address} 주소를 제외합니다(metallb.io/exclude-addresses)',
   "address.reserved": '"{pool}" 풀의 {address} 주소는 {service} 서비스에 예약되어 있습니다',
+  "address.former": "서비스가 이전에 쓰던 {address} 주소를 돌려받습니다",
+  "address.reused":
+    "{address} 주소는 {service} 서비스가 마지막으로 사용했으므로, 그 클라이언트가 아직 이 주소로 접속할 수 있습니다",
   "address.cooling":
     '{address} 주소가 반납된 지 {seconds}초가 지나지 않았습니다. "{pool}" 풀은 그 뒤에 다시 할당합니다(metallb.io/reuse-after)',
   "address.kept-excluded":

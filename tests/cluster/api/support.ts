@@ -9,7 +9,7 @@ export const namespace = "metallb-system";
 export const logLevel = (process.env.MLBT_LOG as "debug" | undefined) ?? "none";
 
 export async function installDefinitions(plane: ControlPlane): Promise<void> {
-  await plane.kubectl("create", "namespace", namespace);
+  await plane.apply(JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }));
   await plane.kubectl("create", "-k", `${root}/k8s/crds`);
   await plane.kubectl("wait", "--for=condition=Established", "customresourcedefinitions", "--all");
 }

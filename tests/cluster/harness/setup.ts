@@ -5,7 +5,7 @@ import { Cluster, patienceMs } from "./cluster.ts";
 import { type ProxyMode, usualMode } from "./configuration.ts";
 import { listOf } from "./objects.ts";
 import { provideProduct, type Rights, removeProduct, replaceSpeakers } from "./product.ts";
-import { audit, cluster, joinCluster, undoChanges } from "./shared.ts";
+import { audit, cluster, joinCluster, system, undoChanges } from "./shared.ts";
 
 export interface Setup {
   /** The permissions with which the product is installed. Without them, a test begins on an empty cluster. */
@@ -55,6 +55,7 @@ interface KubeObject {
   status?: { phase?: string };
 }
 
+const addressRecord = "configmap/metallb-addresses";
 const hashKey = "test/declared";
 const keyOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
 
@@ -76,6 +77,10 @@ async function provideObjects(objects: readonly KubeObject[], restored: Set<stri
     }),
     create: [...wanted].flatMap(([key, object]) => (present.has(key) ? [] : object)),
   };
+  // New Services get the lowest addresses only after the controller has forgotten those of the deleted ones.
+  if (outdated.length > 0) changes.create = [];
+  else if (!restored.has(addressRecord)) await system("delete", "--ignore-not-found", addressRecord);
+  if (outdated.length === 0) restored.add(addressRecord);
   const refusals: unknown[] = [];
   for (const [verb, items] of Object.entries(changes)) {
     const flags =

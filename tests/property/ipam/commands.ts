@@ -77,6 +77,8 @@ export const commands: fc.Arbitrary<Command>[] = [
       }),
   ),
   fc.constant(null).map(() => new Step("write what is reserved", (world) => world.writeRecorded())),
+  fc.constant(null).map(() => new Step("write the record", (world) => world.writeAddressRecord())),
+  fc.constant(null).map(() => new Step("restore the record", (world) => world.restoreAddressRecord())),
   fc.constantFrom(100, 1_000, 6_000).map((ms) => new Step(`${ms} ms pass`, (world) => world.advance(ms))),
   fc.nat(100).map((order) => new Step(`restart in order ${order}`, (world) => world.restart(order))),
 ];

@@ -42,7 +42,7 @@ export function snapshot({ allocations, config }: World, earlier?: Snapshot): Sn
 
 /** After every step, in any state. */
 export function check(world: World, before: Snapshot, wasRestarted: boolean): Snapshot {
-  // A restart forgets which Service released what.
+  // A restart may read an older record of who released what.
   const after = snapshot(world, wasRestarted ? undefined : before);
   checkOwners(world);
   checkCounters(world);
@@ -115,21 +115,15 @@ function checkUnmoved(world: World, before: Snapshot, after: Snapshot): void {
     if (!after.holdings.has(service) || world.asked.has(service)) continue;
     if (!had.every((text) => mayStay(world, service, text, before.pools.get(text)))) continue;
     const has = after.holdings.get(service) ?? [];
-    if (has.length === 0 && mustCompleteNow(world, before, service)) continue;
+    if (has.length === 2 && lackedRequiredFamily(world, before, service)) continue;
     expect([service, ...has.slice(0, had.length)]).toEqual([service, ...had]);
   }
 }
 
-/**
- * A RequireDualStack Service keeps a single address while it waits for another pool. When that pool takes over the address, the
- * wait is over, and the Service gets both families or none.
- */
-function mustCompleteNow({ seen }: World, before: Snapshot, service: string): boolean {
-  const view = seen.get(service)?.view;
-  const had = before.holdings.get(service) ?? [];
-  const asked = view?.annotations["metallb.io/address-pool"];
-  const wasWaiting = asked !== undefined && asked !== before.pools.get(had[0]);
-  return view?.ipFamilyPolicy === "RequireDualStack" && had.length === 1 && wasWaiting;
+/** Such a Service moves as soon as a pool can give it both families. */
+function lackedRequiredFamily({ seen }: World, before: Snapshot, service: string): boolean {
+  const isRequired = seen.get(service)?.view.ipFamilyPolicy === "RequireDualStack";
+  return isRequired && before.holdings.get(service)?.length === 1;
 }
 
 /** A status stays valid after a restart, if one Service has the address alone and pools agree. */

@@ -2,12 +2,15 @@ import { expect } from "bun:test";
 import { type Config, type Pool, parseConfig, poolAnnotations, type Resource } from "#core/config/mod.ts";
 import {
   type Decision,
+  formatAddressRecord,
   onRemovalAnnotation,
+  parseAddressRecord,
   poolAnnotation,
   ServiceAllocations,
   type ServiceView,
   serviceKey,
 } from "#core/ipam/mod.ts";
+import type { Moment } from "#core/time/mod.ts";
 import type { PoolObjects, Spec } from "./generators.ts";
 
 const kinds = { l2Advertisements: [], bgpAdvertisements: [], peers: [], bfdProfiles: [], communities: [] };
@@ -36,8 +39,12 @@ export class World {
   objects: PoolObjects = [];
   /** The annotation that the controller writes, by pool; it goes with the pool. */
   readonly recorded = new Map<string, string>();
+  /** The stored record of who had each address. */
+  addressRecord = "";
   config: Config = parseConfig({ ...kinds, pools: [] }).config;
   rejected: ReadonlySet<string> = new Set();
+  /** A rejected pool may be in force in an earlier version, which ends with the pool. */
+  hasIssues = false;
   /** Last accepted version of every pool, also of deleted ones. */
   readonly lastVersions = new Map<string, Pool>();
   allocations = new ServiceAllocations({ restoreMs });
@@ -157,9 +164,31 @@ export class World {
     this.judge();
   }
 
+  writeAddressRecord(): void {
+    this.addressRecord = formatAddressRecord(
+      this.allocations.allocator.record.remembered(),
+      this.#moment,
+    ).text;
+  }
+
+  /** A user restores a backup of the record while the controller runs. */
+  restoreAddressRecord(): void {
+    this.carryOut(() =>
+      this.allocations.remember(parseAddressRecord(this.addressRecord, this.#moment).entries),
+    );
+  }
+
+  get #moment(): Moment {
+    return { wallMs: this.now, steadyMs: this.now };
+  }
+
   judge(): void {
     this.carryOut(() => {
-      const { config } = parseConfig({ ...kinds, pools: this.objects.map(this.#withRecorded) }, this.config);
+      const { config, issues } = parseConfig(
+        { ...kinds, pools: this.objects.map(this.#withRecorded) },
+        this.config,
+      );
+      this.hasIssues = issues.length > 0;
       this.config = config;
       const accepted = new Set(config.pools.map((pool) => pool.name));
       for (const pool of config.pools) this.lastVersions.set(pool.name, pool);
@@ -193,6 +222,7 @@ export class World {
         allocations.upsert(view);
       }
       if (poolsAt === listed.length) allocations.setPools(config.pools, rejected);
+      allocations.remember(parseAddressRecord(this.addressRecord, this.#moment).entries);
       return { allocations, config, rejected, decisions: allocations.startAllocating() };
     };
     const [first, second] = [make(order), make(order * 7 + 3)];
