@@ -1,6 +1,6 @@
 import { sleep } from "#clock/mod.ts";
 import { peersOfPool, serviceAnnotations } from "#core/config/mod.ts";
-import { splitServiceKey } from "#core/ipam/mod.ts";
+import { addressTestName, splitServiceKey } from "#core/ipam/mod.ts";
 import { isProbed, type ServiceDetail, serviceDetail } from "#core/report/mod.ts";
 import { serviceToTest, type TestStep, testSteps } from "#core/setup/mod.ts";
 import { speakerSelector } from "#k8s/mod.ts";
@@ -9,7 +9,6 @@ import type { ControllerContext } from "../features/mod.ts";
 import { speakerPort } from "../options.ts";
 import { hasRight } from "./user_access.ts";
 
-const temporaryName = "metallb-address-test";
 /** How long a new object may take to arrive in the state. */
 const arrivalMs = 3_000;
 /** How long all steps may take to pass. A speaker probes an address before it announces it. */
@@ -61,12 +60,12 @@ export class AddressTester {
   }
 
   get #temporary(): string {
-    return `${this.context.connection.namespace}/${temporaryName}`;
+    return `${this.context.connection.namespace}/${addressTestName}`;
   }
 
   async #withTemporary(token: string, pool: string): Promise<Findings> {
     const { connection, loop } = this.context;
-    const target = { kind: "Service", namespace: connection.namespace, name: temporaryName } as const;
+    const target = { kind: "Service", namespace: connection.namespace, name: addressTestName } as const;
     const remove = () => this.actions.apply(token, { what: "delete", target });
     const isGone = () => !loop.state.allocations.view(this.#temporary);
     const deleting = { group: "", resource: "services", verb: "delete", namespace: target.namespace };
@@ -98,7 +97,7 @@ export class AddressTester {
       apiVersion: "v1",
       kind: "Service",
       metadata: {
-        name: temporaryName,
+        name: addressTestName,
         namespace: connection.namespace,
         annotations: { [serviceAnnotations.addressPool.name]: pool },
       },

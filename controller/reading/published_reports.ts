@@ -341,14 +341,19 @@ function troubleOf(
   };
 }
 
-/** The interfaces that have an address of a pool or a Service, a MAC that several nodes have, or one that a conflict names. */
+/**
+ * The interfaces that have an address of a pool or a Service, a MAC that several nodes have, or one that a conflict names.
+ * While a pool has an address that a subnet keeps for itself, all IP addresses are listed, because they show the nodes' subnets.
+ */
 function conflictingInterfaces(
   state: ClusterState,
   { interfaces = [] }: SpeakerState,
   macs: ReadonlyMap<string, unknown>,
 ): SpeakerState["interfaces"] {
   const inConflicts = new Set(state.speakers.announcers.conflicts().map(({ mac }) => mac));
+  const hasEdges = state.subnetEdges.some((address) => state.allocations.allocator.poolOf(address));
   const isShown = (text: string): boolean =>
+    hasEdges ||
     addressesOnNodes(state).has(text) ||
     parseAddresses([text]).some((address) => state.allocations.allocator.reservations.isOccupied(address));
   const found = interfaces

@@ -93,12 +93,9 @@ test("Services that share an address have separate fates", () => {
 });
 
 test.each([
-  ["PreferDualStack", /fewer addresses \(1\): default\/dns \(2001:db8::1\); .* no IPv6 addresses/],
-  [
-    "RequireDualStack",
-    /without an address \(1\): default\/dns \(192\.0\.2\.1, 2001:db8::1\); .* no IPv6 addresses/,
-  ],
-])("a pool that loses a family has this effect under %s", (ipFamilyPolicy, expected) => {
+  ["PreferDualStack", []],
+  ["RequireDualStack", [expect.stringContaining("asks for RequireDualStack, but the Service has 192.0.2.1")]],
+])("a pool that loses a family leaves the other address to a Service with %s", (ipFamilyPolicy, more) => {
   const dns = {
     ipFamilyPolicy,
     clusterIPs: ["10.96.0.10", "fd00::10"],
@@ -107,8 +104,9 @@ test.each([
   };
   const oldObject = lan({ addresses: [...range, "2001:db8::/120"] });
   expect(warningsFor(lan({ addresses: range }), { dns, oldObject })).toEqual([
-    expect.stringMatching(expected),
+    expect.stringMatching(/fewer addresses \(1\): default\/dns \(2001:db8::1\); .* no IPv6 addresses/),
     advice,
+    ...more,
   ]);
 });
 

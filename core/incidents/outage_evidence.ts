@@ -58,8 +58,10 @@ export function causeOf(
   { faulty, drained }: Record<"faulty" | "drained", ReadonlySet<string>>,
 ): Pick<Outage, "code" | "why" | "about" | "causes" | "node"> {
   const own: Subject = { kind: "Service", name: service };
-  const about = cause.subject.kind === "Service" && cause.subject.name === "" ? own : cause.subject;
   const { problem, pending } = serviceRow(state, service) ?? {};
+  const why = problem?.why ?? pending;
+  const named = cause.subject.kind === "Service" && cause.subject.name === "" ? own : cause.subject;
+  const about = changedPool(why) ?? named;
   const subjects = [about, ...(cause.causes ?? [])];
   const nodes = [
     ...subjects.flatMap(({ kind, name }) => (kind === "Node" ? name : [])),
@@ -69,13 +71,15 @@ export function causeOf(
     cause.code === "announce.no-endpoints"
       ? state.services.get(service)?.lastNodes?.find((each) => drained.has(each))
       : undefined;
-  const why = problem?.why ?? pending;
   const isOwn = isServicesOwn({ code: cause.code, why });
   const faultyNode = isOwn ? undefined : (nodes.find((each) => faulty.has(each)) ?? evicting);
   const node = about.kind === "Node" ? about.name : faultyNode;
   const isOfPods = cause.code === "announce.no-endpoints" || /^(delivery|pods)\./.test(cause.code);
   // The report cannot name a deleted object as a cause, so any object of its kind is a candidate.
-  const deleted = (missingKinds[cause.code] ?? []).map((kind) => ({ kind, name: "" }));
+  const deleted = (about === named ? (missingKinds[cause.code] ?? []) : []).map((kind) => ({
+    kind,
+    name: "",
+  }));
   return {
     code: cause.code,
     why,
@@ -90,6 +94,12 @@ export function causeOf(
           ],
     node,
   };
+}
+
+/** All Services that lose their addresses by one change of a pool are one incident. */
+function changedPool(why: Outage["why"]): Subject | undefined {
+  const isChange = why?.code === "service.pool-deleted" || why?.code === "service.range-removed";
+  return isChange ? { kind: "IPAddressPool", name: String(why.params.pool) } : undefined;
 }
 
 /** No fault of a node causes these, even if the Service has a Pod there. */

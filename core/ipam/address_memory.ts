@@ -20,6 +20,13 @@ import { addTo, removeFrom } from "./set_maps.ts";
 /** docs/address_rules.md states this limit. */
 export const rememberedAddressesMax = 10_000;
 
+/** The console tests a pool with a short-lived Service of this name. It has no clients, and the user's first Service should get that address. */
+export const addressTestName = "metallb-address-test";
+
+export function isRemembered(service: string): boolean {
+  return !service.endsWith(`/${addressTestName}`);
+}
+
 /** An address, with the Services that had it last. */
 export interface Remembered {
   readonly address: IpAddress;
@@ -74,11 +81,11 @@ export class AddressMemory {
   /** The Service has just left the address, which may have other holders. */
   released(record: AddressUse, service: string): void {
     const { text, address, holdings } = record;
-    const services = [...(this.#entries.get(text)?.services ?? []), service];
+    const services = [...(this.#entries.get(text)?.services ?? []), service].filter(isRemembered);
     const releasedAt = holdings.length === 0 ? this.#now : undefined;
     const entry = { address, services, releasedAt };
     this.#put(text, entry);
-    if (releasedAt !== undefined) this.#place(record, entry);
+    if (releasedAt !== undefined && services.length > 0) this.#place(record, entry);
   }
 
   /** Notes that the Service has been left without an address. Undefined means that it has one again, or needs none. */

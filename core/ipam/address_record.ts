@@ -9,7 +9,7 @@
  * too, because their Services may be deleted while no controller runs, or be restored into another cluster.
  */
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
-import { isoSeconds, type Moment } from "#core/time/mod.ts";
+import { isoSeconds, type Moment, parseIsoTime } from "#core/time/mod.ts";
 import type { Remembered } from "./address_memory.ts";
 
 /** Another format gets another key, so that no release overwrites what it cannot read. */
@@ -48,9 +48,9 @@ export function parseAddressRecord(
   const unreadable: string[] = [];
   for (const line of text.split("\n").map((each) => each.trim())) {
     if (line === "") continue;
-    const [, written = "", services = "", state, time = "", lostFrom] = linePattern.exec(line) ?? [];
+    const [, written = "", services = "", state, time, lostFrom] = linePattern.exec(line) ?? [];
     const address = parseAddress(written);
-    const ageMs = Math.max(0, now.wallMs - Date.parse(time)) || 0;
+    const ageMs = time === undefined ? 0 : Math.max(0, now.wallMs - (parseIsoTime(time) ?? now.wallMs));
     const releasedAt = state === "in-use" ? undefined : now.steadyMs - ageMs;
     if (address) entries.push({ address, services: services.split(","), releasedAt, lostFrom });
     else unreadable.push(line);

@@ -130,3 +130,12 @@ test("the oldest releases are forgotten beyond the limit, and the text fits into
   const text = textOf(allocations);
   expect([text.length < 1_000_000, text.includes(name(rememberedAddressesMax + 1))]).toEqual([true, true]);
 });
+
+test("the console's test of a pool leaves its address to the first Service", () => {
+  const allocations = running([lan]);
+  apply(allocations, view("metallb-address-test"));
+  expect(textOf(allocations)).toBe("");
+  allocations.remove("default/metallb-address-test");
+  apply(allocations, view("web"));
+  expect(state(allocations)).toEqual({ web: "10.0.0.1 (lan)" });
+});

@@ -18,7 +18,7 @@ import {
 } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressBlock, AddressUse, Holding } from "./address_block.ts";
-import { AddressMemory, type Remembered } from "./address_memory.ts";
+import { AddressMemory, isRemembered, type Remembered } from "./address_memory.ts";
 import { mayAllShare, notShared } from "./sharing.ts";
 import type { Opening, Sharing } from "./types.ts";
 
@@ -138,7 +138,7 @@ export class Ledger {
   remembered(): Remembered[] {
     const inUse = new Set<AddressUse>();
     // A Service's first address comes last, because the latest of its former addresses is the first that it gets back.
-    for (const service of [...this.holdings.keys()].sort())
+    for (const service of [...this.holdings.keys()].filter(isRemembered).sort())
       for (const record of this.holdings.get(service)?.addresses.toReversed() ?? []) inUse.add(record);
     const released = this.memory.all().filter(({ releasedAt }) => releasedAt !== undefined);
     const held = inUse.values().map(({ address, holdings }) => {

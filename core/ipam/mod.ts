@@ -17,7 +17,7 @@
  * allocator.release("shop/web"); // returns the addresses that are available now
  * ```
  */
-export type { Remembered } from "./address_memory.ts";
+export { addressTestName, type Remembered } from "./address_memory.ts";
 export { addressRecord, formatAddressRecord, parseAddressRecord } from "./address_record.ts";
 export { Allocator } from "./allocator.ts";
 export { choosePrefix, restorePrefix } from "./prefix_choice.ts";

@@ -48,6 +48,10 @@ const routesWereKept = {
   en: "a router kept its routes to an unreachable node",
   ko: "라우터가 연결되지 않는 노드로 가는 경로를 유지했기 때문입니다",
 };
+const noHostAddress = {
+  en: "no host can have that address in the nodes' subnet",
+  ko: "노드 서브넷에서 호스트가 쓸 수 없는 주소였기 때문입니다",
+};
 const noArpReply = {
   en: "ARP or NDP requests got no answer",
   ko: "ARP 또는 NDP 요청에 응답이 없었기 때문입니다",
@@ -255,10 +259,8 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "lint.subnet-on-some-nodes": otherSubnet,
   "lint.subnet-on-other-interface": otherSubnet,
   "lint.bgp-inside-subnet": noArpReply,
-  "lint.subnet-edge": {
-    en: "no host can have that address in the nodes' subnet",
-    ko: "노드 서브넷에서 호스트가 쓸 수 없는 주소였기 때문입니다",
-  },
+  "lint.subnet-edge": noHostAddress,
+  "lint.network-address": noHostAddress,
   "lint.rp-filter": droppedByFilter,
   "lint.rp-filter-bgp": droppedByFilter,
   "lint.rp-filter-no-address": droppedByFilter,

@@ -5,6 +5,7 @@ export const problemKinds = [
   "no-announcer",
   "session-down",
   "service-pending",
+  "address-lost",
   "service-partial",
   "pool-full",
   "pool-nearly-full",

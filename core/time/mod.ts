@@ -56,3 +56,12 @@ export class WallOffset {
 export function isoSeconds(at: WallMs): string {
   return Temporal.Instant.fromEpochMilliseconds(Math.floor(at)).toString({ smallestUnit: "second" });
 }
+
+/** The time that an ISO text names, or undefined if it names none. */
+export function parseIsoTime(text: string): WallMs | undefined {
+  try {
+    return Temporal.Instant.from(text).epochMilliseconds;
+  } catch {
+    return undefined;
+  }
+}

@@ -139,8 +139,17 @@ export const poolRows = {
     ...reportedFinding,
     effect: "unreachable",
     text: {
-      en: "{address} is the network, broadcast or anycast address of the nodes' subnet. Clients do not reach the Service there",
-      ko: "서비스의 주소({address})가 노드 서브넷의 네트워크, 브로드캐스트 또는 애니캐스트 주소여서 클라이언트가 접속할 수 없습니다",
+      en: "{address} is the broadcast or anycast address of the nodes' subnet. Clients do not reach the Service there",
+      ko: "서비스의 주소({address})가 노드 서브넷의 브로드캐스트 또는 애니캐스트 주소여서 클라이언트가 접속할 수 없습니다",
+    },
+    remedy: anotherAddress,
+  },
+  "lint.network-address": {
+    ...reportedFinding,
+    effect: "some-clients",
+    text: {
+      en: "{address} is the network address of the nodes' subnet. Many hosts and routers refuse to send to it",
+      ko: "서비스의 주소({address})가 노드 서브넷의 네트워크 주소입니다. 이 주소로는 패킷을 보내지 않는 호스트와 라우터가 많습니다",
     },
     remedy: anotherAddress,
   },

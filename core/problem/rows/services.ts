@@ -51,7 +51,7 @@ export const serviceRows = {
   },
   "service.address-lost": {
     ...fault,
-    kind: "service-pending",
+    kind: "address-lost",
     severity: "critical",
     effect: "unreachable",
     text: { en: "the Service has lost its address", ko: "서비스가 주소를 잃었습니다" },

@@ -54,23 +54,25 @@ describe("a Service that has lost its address", () => {
   });
 });
 
-test("a Service on the anycast address of the nodes' subnet is down", () => {
-  const cluster = leading(pool("six", "fd00:1::/125")).service("web", {
-    clusterIPs: ["fd00::1"],
-    ipFamilies: ["IPv6"],
-  });
-  cluster.speaker("node1", {
-    announcements: [announcement("fd00:1::")],
-    interfaces: [{ name: "eth0", mac: "", isUsable: true, addresses: ["fd00:1::11"] }],
-    facts: { ...facts(), interfaces: [{ name: "eth0", connected: ["fd00:1::/64"] }] },
-  });
-  const { services, problems } = overview(cluster.pass(30_000).state);
-  expect([downCount(services), problems[0].code, problems[0].effect.down]).toEqual([
-    1,
-    "lint.subnet-edge",
-    1,
-  ]);
-});
+test.each([
+  ["fd00:1::", "fd00:1::11", "fd00:1::/64", "lint.subnet-edge", { down: 1 }],
+  ["192.0.2.255", "192.0.2.11", "192.0.2.0/24", "lint.subnet-edge", { down: 1 }],
+  ["192.0.2.0", "192.0.2.11", "192.0.2.0/24", "lint.network-address", { down: 0, mayLose: 1 }],
+])(
+  "a Service at %s does not count as answering beside a node at %s",
+  (address, own, subnet, code, effect) => {
+    const family = address.includes(":") ? { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] } : {};
+    const cluster = leading(pool("lan", `${address}-${address}`)).service("web", family);
+    cluster.speaker("node1", {
+      announcements: [announcement(address)],
+      interfaces: [{ name: "eth0", mac: "", isUsable: true, addresses: [own] }],
+      facts: { ...facts(), interfaces: [{ name: "eth0", connected: [subnet] }] },
+    });
+    const { services, problems } = overview(cluster.pass(30_000).state);
+    expect(downCount(services)).toBe(effect.down);
+    expect(problems).toMatchObject([{ code, effect }]);
+  },
+);
 
 describe("the external IPs of a Service that may not use the pool", () => {
   const intruder = { type: "ClusterIP", externalIPs: ["192.0.2.1", "192.0.2.2"] };

@@ -16,7 +16,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
 import type { Family } from "#core/net/mod.ts";
-import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
 import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import { familyOf } from "#core/traffic/mod.ts";
@@ -35,6 +35,7 @@ import { clusterOf } from "../nodes.ts";
 import { isSilenced } from "../objects.ts";
 import { droppedBy, proofsOf } from "../proofs.ts";
 import { downNodes, namedNodes } from "../speakers.ts";
+import { edgeProblems } from "../subnet_edges.ts";
 import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
 import { announcerCutOff } from "./of_networks.ts";
@@ -92,7 +93,8 @@ export function unreachableProblems(state: ClusterState): Detected[] {
   const obstacles = inOrder(unreachableServices(state));
   return [
     ...obstacles.filter(({ code }) => code === "pods.all-on-dead-node").slice(0, 1),
-    ...obstacles.filter(({ code }) => code === "service.outside-subnet" || code === "lint.subnet-edge"),
+    ...obstacles.filter(({ code }) => code === "service.outside-subnet"),
+    ...inOrder(edgeProblems(state)),
     ...inOrder(unservedPorts(state)),
     ...inOrder(unanswered(state)),
     ...discardingRouters(state).map(({ problem }) => problem),
@@ -151,17 +153,9 @@ function usedByOtherHost(state: ClusterState, service: string): Detected | undef
   return undefined;
 }
 
-const subnetEdges = computedTable(
-  (state) => new Map(state.subnetEdges.map((address) => [formatAddress(address), true])),
-);
-
-/** Automatic allocation skips such an address, but a Service can request it, or get it before a speaker has reported the subnet. */
 function onSubnetEdge(state: ClusterState, service: string): Detected | undefined {
-  const address = state.groups.addressesOf(service).find((each) => subnetEdges(state).has(each));
-  if (address === undefined) return undefined;
-  const pool = { kind: "IPAddressPool", name: state.allocations.announced(service)?.pool ?? "" } as const;
-  const problem = problemOf("lint.subnet-edge", { kind: "Service", name: service }, { address });
-  return isSilenced(state, problem) || isSilenced(state, { ...problem, subject: pool }) ? undefined : problem;
+  const problem = edgeProblems(state).get(service);
+  return problem?.code === "lint.subnet-edge" ? problem : undefined;
 }
 
 const unanswered = computedTable((state) => {
