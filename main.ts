@@ -7,7 +7,6 @@ import {
   appletCalled,
   appletCommands,
   bundleCommand,
-  chartJobCommand,
   checkCommand,
   cleanupCommand,
   completionCommand,
@@ -53,7 +52,6 @@ async function program(): Promise<Command> {
   metallb.addCommand(checkCommand(manifest.version));
   metallb.addCommand(convertCommand());
   metallb.addCommand(completionCommand());
-  metallb.addCommand(chartJobCommand(manifest.version), { hidden: true });
   for (const applet of appletCommands()) metallb.addCommand(applet, { hidden: true });
   wrapHelp(metallb);
   return metallb;

@@ -5,7 +5,6 @@
 export { absentSandboxCommand } from "./absent_sandbox.ts";
 export { appletCalled, appletCommands, runApplet } from "./applets/mod.ts";
 export { bundleCommand } from "./bundle.ts";
-export { chartJobCommand } from "./chart_job.ts";
 export { checkCommand } from "./check.ts";
 export { cleanupCommand } from "./cleanup.ts";
 export { completionCommand, printSuggestions } from "./completion/command.ts";

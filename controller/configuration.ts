@@ -38,6 +38,10 @@ export class Configuration {
     // Our own status writes do not change the configuration.
     for (const kind of configKinds) watch(caches[kind], (object) => ({ ...object, status: undefined }));
     watch(caches.nodes, ({ labels }) => labels);
+    context.loop.subscribe(
+      ({ event }) => event.type === "helmValues" && event.pools && this.#schedule(),
+      signal,
+    );
   }
 
   /**
@@ -76,7 +80,7 @@ export class Configuration {
     const vanished = new Set(this.#vanishedPools(objects.pools));
     const stored = configKinds.flatMap((kind) => [...caches[kind].values()]);
     this.#marks = this.#role === "leader" ? marksOf(stored, validated.config, validated.issues) : new Map();
-    const heldPools = validated.heldPools.union(vanished);
+    const heldPools = validated.heldPools.union(vanished).union(this.#poolsOfValues(objects.pools));
     const lostPools = this.#vanished.isHolding ? vanished : new Set<string>();
     loop.send({ type: "configuration", configuration: { ...validated, heldPools, lostPools } });
   }
@@ -94,6 +98,21 @@ export class Configuration {
       });
     }
     return objects;
+  }
+
+  /**
+   * The pools that the controller is about to create again from the Helm values, or whose ranges it is moving. Their Services must not get
+   * other addresses meanwhile.
+   */
+  #poolsOfValues(present: readonly ConfigObject[]): Set<string> {
+    const { state } = this.#context.loop;
+    const { pools, changingPools } = state.latest("helmValues") ?? {};
+    const had = new Set([
+      ...state.config.pools.map(({ name }) => name),
+      ...(state.configuration?.heldPools ?? []),
+    ]);
+    const missing = new Set(pools).difference(new Set(present.map(({ metadata }) => metadata.name)));
+    return had.intersection(missing.union(new Set(changingPools)));
   }
 
   /** Deleted pools whose Services keep their addresses, until it is known that their kind still exists. */

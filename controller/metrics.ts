@@ -264,6 +264,16 @@ export class ControllerMetrics extends ComponentMetrics {
     this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
       gauge.set(pending.size),
     );
+    this.live(
+      "metallb_controller_helm_values_unapplied",
+      "1 for each reason why objects differ from the Helm value configuration: the change is refused, or an edit by hand is kept",
+      ["reason"],
+      (gauge) => {
+        const { refusal, keptEdits = [] } = state.latest("helmValues") ?? {};
+        if (refusal !== undefined) gauge.set({ reason: "refused" }, 1);
+        if (keptEdits.length > 0) gauge.set({ reason: "edit-kept" }, 1);
+      },
+    );
     this.#collected(
       "metallb_controller_service_pending_oldest_seconds",
       "Age of the Service that has waited longest; 0 without one",

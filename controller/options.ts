@@ -56,6 +56,8 @@ export interface ControllerOptions {
   isShadow?: boolean;
   /** Whether the controller sets the Pods of dead nodes NotReady (`--mark-dead-pods`). */
   marksDeadPods?: boolean;
+  /** Whether the controller applies the Helm value `configuration` (`--apply-helm-values`). */
+  appliesHelmValues?: boolean;
   /** The SQLite file of the console's history, on a volume. Without it, the history is kept in memory. */
   historyFile?: string;
   logLevel: LogLevel;

@@ -1,15 +1,6 @@
-/** Watches the controller's own Pods, so that problems can say why a controller or a speaker does not run, or why the chart's Job has failed. */
+/** Watches the controller's own Pods, so that problems can say why a controller or a speaker does not run. */
 import { Deadline } from "#clock/mod.ts";
-import {
-  chartStatusName,
-  createInformer,
-  type Logger,
-  onAnyChange,
-  ownPodView,
-  podRefusalView,
-  resources,
-  unappliedValuesView,
-} from "#k8s/mod.ts";
+import { createInformer, type Logger, onAnyChange, ownPodView, podRefusalView, resources } from "#k8s/mod.ts";
 import type { Context, Spawning } from "./context.ts";
 import { notSpeakerSelector } from "./reading/installation.ts";
 
@@ -45,7 +36,7 @@ export function ownPodsOnDemand(context: Context & Spawning): () => Promise<void
 }
 
 /**
- * Watches the controllers' Pods, the events about Pods that could not be created, and the result of the chart's Job. What may not
+ * Watches the controllers' Pods, and the events about Pods that could not be created. What may not
  * be read is left out. Resolves when all are listed, or after `waitMaxMs`.
  */
 export async function watchOwnPods(
@@ -68,32 +59,19 @@ export async function watchOwnPods(
     fieldSelector: "reason=FailedCreate",
     project: podRefusalView,
   });
-  const chartStatus = createInformer(client, {
-    ...common,
-    resource: resources.configMaps,
-    fieldSelector: `metadata.name=${chartStatusName}`,
-    mayLackPermission: true,
-    project: unappliedValuesView,
-  });
   // Only the Pods show whether a refusal is over.
   const send = (): void => {
     if (!pods.synced) return;
-    const [unapplied] = chartStatus.values();
     loop.send({
       type: "ownPods",
       controllers: [...pods.values()],
       refusals: [...refusals.values()],
-      unapplied,
     });
   };
   onAnyChange(pods, send);
   onAnyChange(refusals, send);
-  onAnyChange(chartStatus, send);
   await new Promise((resolve, reject) => {
     setTimeout(resolve, waitMaxMs).unref();
-    Promise.all([pods.whenAnswered().then(send), refusals.whenAnswered(), chartStatus.whenAnswered()]).then(
-      resolve,
-      reject,
-    );
+    Promise.all([pods.whenAnswered().then(send), refusals.whenAnswered()]).then(resolve, reject);
   });
 }

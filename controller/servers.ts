@@ -9,6 +9,7 @@ import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { sharedLogins } from "./console/shared_logins.ts";
 import type { Context } from "./context.ts";
 import type { ControllerContext } from "./features/mod.ts";
+import { editWarnings, reviewValues } from "./helm_values/mod.ts";
 import { Admission } from "./webhooks/admission.ts";
 import { WebhookServer } from "./webhooks/mod.ts";
 
@@ -83,10 +84,14 @@ export function createWebhookServer(
     // Only the webhook learns who changes an object.
     if (username !== undefined && !isDryRun)
       features.call("history", ({ edits }) => edits.recordWriter(kind, name, username, "webhook"));
-    return admission.review(request);
+    const result = admission.review(request);
+    const undone = options.appliesHelmValues ? editWarnings(request) : [];
+    if (!result || undone.length === 0) return result;
+    // The Services of a deleted pool keep their addresses until it is back.
+    return { ...result, warnings: request.object ? [...undone, ...result.warnings] : undone };
   };
   return new WebhookServer(options.webhooks, log, {
-    admission: { review },
+    admission: { review, reviewValues: (data) => reviewValues(loop.state, clock, data) },
     shown: metrics.certificate("webhooks"),
   });
 }

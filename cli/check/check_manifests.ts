@@ -1,6 +1,7 @@
 import {
   annotationFindings,
   type Config,
+  helmValuesSecret,
   lint,
   listOfKind,
   mayEndSoon,
@@ -134,11 +135,13 @@ class Check {
       );
     }
     // The chart's value `configuration`, as `helm template` prints it.
-    const listed = value.kind === "Secret" && isRecord(value.stringData) && value.stringData.METALLB_OBJECTS;
+    const isOfChart =
+      value.kind === "Secret" && isRecord(value.metadata) && value.metadata.name === helmValuesSecret;
+    const listed = isOfChart && isRecord(value.stringData) && value.stringData.objects;
     const ofChart = typeof listed === "string" && readDocuments(listed)[0]?.value;
     if (Array.isArray(ofChart))
       return ofChart.flatMap((item) =>
-        this.#objectsOf(item, [...path, "stringData", "METALLB_OBJECTS"], document, source),
+        this.#objectsOf(item, [...path, "stringData", "objects"], document, source),
       );
     return [{ value, path, document, file }];
   }

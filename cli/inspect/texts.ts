@@ -38,6 +38,8 @@ const english = {
   "column.advertisedBy": "advertised by",
   nobodyAdvertises: "none",
   speakers: "Speakers",
+  uninstalled:
+    "MetalLB is not installed in namespace {namespace}: there is no controller and no speaker, so no address is announced. {command} cleanup lists what is left.",
   noSpeakers: "Speakers: none. No node announces anything.",
   "column.node": "node",
   "column.pod": "Pod",
@@ -158,6 +160,8 @@ const korean: Readonly<Record<TextKey, string>> = {
   "column.advertisedBy": "광고 설정",
   nobodyAdvertises: "없음",
   speakers: "스피커",
+  uninstalled:
+    "{namespace} 네임스페이스에 MetalLB가 설치되어 있지 않습니다. 컨트롤러와 스피커가 없어 어떤 주소도 광고되지 않습니다. 남은 항목은 {command} cleanup으로 볼 수 있습니다.",
   noSpeakers: "스피커: 없음. 아무 노드도 광고하지 않습니다.",
   "column.node": "노드",
   "column.pod": "파드",

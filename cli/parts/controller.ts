@@ -96,6 +96,10 @@ const controllerFlags = (): Option[] => [
     "--mark-dead-pods",
     "Set the Pods of a dead node NotReady before Kubernetes does. Requires permission to list Pods and patch their status",
   ).env("METALLB_MARK_DEAD_PODS"),
+  boolean(
+    "--apply-helm-values",
+    "Keep the pools, advertisements and peers equal to the Secret metallb-values, which the Helm chart renders from its value configuration",
+  ).env("METALLB_APPLY_HELM_VALUES"),
   flag(
     "--shadow",
     "Run beside MetalLB without writing anything, and report which decisions would differ",
@@ -107,6 +111,7 @@ type Flags = PartFlags & {
   consolePort: number;
   shadow: boolean;
   markDeadPods: boolean;
+  applyHelmValues: boolean;
   leaderElect: boolean;
   leaderElectLeaseDuration: number;
   otherReplicas?: number;
@@ -131,6 +136,7 @@ export function controllerStart(flags: Flags, version: string) {
     speakerTokenFile: flags.speakerTokenFile || undefined,
     historyFile: flags.historyFile || undefined,
     ...(flags.markDeadPods && { marksDeadPods: true }),
+    ...(flags.applyHelmValues && { appliesHelmValues: true }),
     isShadow: flags.shadow,
     ...(flags.mlSecretName && {
       memberlistSecret: { secretName: flags.mlSecretName, deployment: flags.deployment },

@@ -11,6 +11,7 @@ import { followChanges } from "../console/live_updates.ts";
 import { ServiceEvents } from "../console/service_events.ts";
 import { avoidDeadApiServers } from "../dead_api_servers.ts";
 import { DeadPodReadiness } from "../dead_pod_readiness.ts";
+import { HelmValuesKeeper } from "../helm_values/mod.ts";
 import { HistoryRecorder } from "../history/mod.ts";
 import { closeStoredRecord, IncidentRecorder } from "../incidents/mod.ts";
 import { startEvents } from "../leader/allocation_events.ts";
@@ -160,6 +161,11 @@ export const leaderFeatures: FeatureList<LeaderContext> = {
     start: (context) => new ApiServerEndpoints(context),
     // The EndpointSlices stay, as they do while no controller runs.
     whenStopped: ({ loop }) => loop.send({ type: "apiAddress", findings: [] }),
+  },
+  "helm-values": {
+    isEnabled: (context) => context.options.appliesHelmValues === true && changesCluster(context),
+    start: (context) => new HelmValuesKeeper(context),
+    whenStopped: ({ loop }) => loop.send({ type: "helmValues" }),
   },
   "pool-status": {
     isEnabled: changesCluster,

@@ -18,6 +18,7 @@ export function leaderFindings(state: ClusterState, published: PublishedReports 
   return [
     { type: "leaderFailures", failures },
     { type: "apiAddress", findings: published?.apiAddress ?? [] },
+    { type: "helmValues", ...published?.helmValues },
     ...Array.from(
       services,
       (service): ClusterEvent => ({ type: "otherWriter", service, why: writers.get(service) }),

@@ -72,6 +72,12 @@ const publishedSchema = v.object({
   /** Services whose status or annotation another program keeps changing. */
   otherWriters: v.optional(v.array(v.tuple([v.string(), reasonSchema]))),
   apiAddress: v.optional(v.array(v.object({ service: v.string(), why: reasonSchema }))),
+  helmValues: v.optional(
+    v.object({
+      refusal: v.optional(v.string()),
+      keptEdits: v.optional(v.array(v.object({ kind: v.string(), name: v.string(), text: v.string() }))),
+    }),
+  ),
   /** The endpoints that `metallb.io/endpoint-delay` holds back, with their times, which EndpointSlices lack. */
   youngEndpoints: v.optional(v.array(v.tuple([v.string(), v.string(), v.number()]))),
   /** Services that have waited too long for an announcement. */
@@ -150,10 +156,12 @@ export function publishedReports(state: ClusterState, by: string): string {
   const overdue = [...state.byStatus.unannounced, ...state.byStatus.partial]
     .filter(({ key, isOverdue }) => isOverdue && isWaitingInVain(state, key))
     .map(({ key }) => key);
+  const { refusal, keptEdits } = state.latest("helmValues") ?? {};
   const own = {
     ...aboutLeader(state, by),
     otherWriters: listed([...state.otherWriters]),
     apiAddress: listed(state.latest("apiAddress")?.findings),
+    helmValues: refusal || keptEdits?.length ? { refusal, keptEdits: listed(keptEdits) } : undefined,
     overdue: listed(overdue),
     starting: listed([...startingServices(state)]),
     podLosses: listed([...servicesThatLostPods(state)]),

@@ -27,7 +27,7 @@ const predictionMaxMs = 200;
  * The validating admission webhook. It checks a write against the cluster state, with the code that also validates stored
  * objects.
  */
-export class Admission implements AdmissionPort {
+export class Admission implements Pick<AdmissionPort, "review"> {
   /**
    * `namespace` is the namespace of the configuration. `runOptional` runs the code for warnings, and returns undefined if that
    * fails, because a write is never refused just because its effects cannot be predicted.

@@ -156,7 +156,7 @@ describe("admission, through the webhook", () => {
       "IPAddressPool",
       { addresses: ["192.0.2.10-192.0.2.20"] },
       "spec.addresses[0]",
-      /overlaps 192\.0\.2\.0\/24 of the older IPAddressPool "lan"/,
+      /overlaps 192\.0\.2\.0\/24 of IPAddressPool "lan"/,
     ],
     [
       "an aggregate wider than the pool",
@@ -184,7 +184,7 @@ describe("admission, through the webhook", () => {
       "BGPPeer",
       { ...peer, peerAddress: "198.51.100.2", nodeSelectors: [{ matchLabels: { rack: "a" } }] },
       "spec.peerAddress",
-      /is the peer of the older BGPPeer "tor" already/,
+      /is the peer of BGPPeer "tor" already/,
     ],
     [
       "a bad community value",
@@ -249,7 +249,7 @@ describe("admission, through the webhook", () => {
     expect((await update("IPAddressPool", "wan", old, wider)).allowed).toBe(true);
     const { allowed, status } = await update("IPAddressPool", "wan", old, { addresses: ["192.0.0.0/16"] });
     expect(allowed).toBe(false);
-    expect(status?.message).toContain('of the older IPAddressPool "lan"');
+    expect(status?.message).toContain('of IPAddressPool "lan"');
     const bad = { communities: [{ name: "one", value: "x:1" }] };
     expect((await update("Community", "names", stored.communities[0]?.spec, bad)).allowed).toBe(false);
   });
@@ -278,7 +278,7 @@ describe("admission, through the webhook", () => {
   test("a dry run warns about conflicts with existing objects, and denies invalid objects", async () => {
     const over = await create("IPAddressPool", "part", { addresses: ["192.0.2.9/32"] }, { dryRun: true });
     expect(over.allowed).toBe(true);
-    expect(over.warnings?.[0]).toContain('overlaps 192.0.2.0/24 of the older IPAddressPool "lan"');
+    expect(over.warnings?.[0]).toContain('overlaps 192.0.2.0/24 of IPAddressPool "lan"');
     const wrong = await create("IPAddressPool", "part", { addresses: ["192.0.2.9"] }, { dryRun: true });
     expect(wrong.allowed).toBe(false);
   });

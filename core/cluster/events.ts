@@ -7,7 +7,7 @@ import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
 import type { KnownFailure } from "./known_failures.ts";
 import type { PodLoss } from "./lost_pods.ts";
-import type { LoggedFault, OwnPod, PodRefusal, UnappliedValues } from "./own_pods.ts";
+import type { LoggedFault, OwnPod, PodRefusal } from "./own_pods.ts";
 import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
 import type { ReportEvent, SpeakerRefusal } from "./speaker_reports.ts";
 import type { StaleRoutes } from "./types.ts";
@@ -64,6 +64,18 @@ export type LatestEvent =
       readonly type: "apiAddress";
       readonly findings: readonly { readonly service: string; readonly why: Reason }[];
     }
+  /** What the leader has found when it applied the Helm value `configuration`. */
+  | {
+      readonly type: "helmValues";
+      /** Why a change of the values is not applied. */
+      readonly refusal?: string;
+      /** The edits by hand that are not reverted, each with the reason. */
+      readonly keptEdits?: readonly { readonly kind: string; readonly name: string; readonly text: string }[];
+      /** The pools that the values have. Only the leader knows them. */
+      readonly pools?: readonly string[];
+      /** The pools that are being written or deleted right now, and between which addresses may move. */
+      readonly changingPools?: readonly string[];
+    }
   /** The routes that routers may keep for restarting speakers, as the leader has published them. */
   | { readonly type: "staleRoutes"; readonly nodes: readonly StaleRoutes[] }
   /** The speakers that refuse the leader's polls, as the leader has published them. */
@@ -74,7 +86,6 @@ export type LatestEvent =
       readonly type: "ownPods";
       readonly controllers: readonly OwnPod[];
       readonly refusals: readonly PodRefusal[];
-      readonly unapplied?: UnappliedValues;
     }
   /** A command has read the logs of the controllers that are not ready. */
   | { readonly type: "loggedFaults"; readonly byPod: Readonly<Record<string, LoggedFault>> }

@@ -37,7 +37,7 @@ export {
   whyNodeIsExcluded,
 } from "./nodes.ts";
 export { compareNames } from "./order.ts";
-export type { LoggedFault, OwnContainer, OwnPod, PodRefusal, UnappliedValues } from "./own_pods.ts";
+export type { LoggedFault, OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
 export {

@@ -44,13 +44,6 @@ export interface PodRefusal {
   readonly at: WallMs;
 }
 
-/** The Job of the Helm chart has not applied the value `configuration`. */
-export interface UnappliedValues {
-  readonly namespace: string;
-  /** Why the Job has failed. It is absent if no Job has ended since the value was changed. */
-  readonly error?: string;
-}
-
 /** What the log of a controller that does not become ready says about the cause. */
 export interface LoggedFault {
   readonly cause: "no-api-server" | "forbidden" | "unknown";

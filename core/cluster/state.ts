@@ -438,6 +438,7 @@ export class ClusterState {
       case "role":
         this.otherWriters.replace(new Map());
         this.#latest.put("apiAddress", undefined);
+        this.#latest.put("helmValues", undefined);
         if (event.role === "leader") this.#latest.put("leaderFailures", undefined);
         this.#setNetwork();
         return {

@@ -43,6 +43,7 @@ export { formatGateway, type Gateway, parseGateway } from "./annotations/return_
 export { formatFilters, matchesFilter } from "./annotations/route_filters.ts";
 export * from "./annotations/table.ts";
 export { quote } from "./field_reader.ts";
+export * from "./helm_values.ts";
 export { listOfKind } from "./kinds.ts";
 export { limits } from "./limits.ts";
 export * from "./lint/mod.ts";
@@ -71,5 +72,12 @@ export { disagreement } from "./route_settings.ts";
 export { matchesAnySelector, matchesSelector, servesNamespace } from "./selector.ts";
 export { readStored, textsOf } from "./stored_json.ts";
 export type * from "./types.ts";
-export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";
+export {
+  isConflict,
+  mayEndSoon,
+  resourcesAfter,
+  validateChange,
+  validateRemoval,
+  validateResource,
+} from "./validate_resource.ts";
 export { VanishedObjects } from "./vanished_objects.ts";

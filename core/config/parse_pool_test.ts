@@ -189,7 +189,7 @@ describe("parseConfig() of pools that overlap", () => {
         path: "spec.addresses[1]",
         code: "pool.overlap",
         message:
-          'spec.addresses[1]: 192.168.1.0/24 overlaps 192.168.1.240-192.168.1.250 of the older IPAddressPool "b": both have 192.168.1.240-192.168.1.250; an address may be in one pool only',
+          'spec.addresses[1]: 192.168.1.0/24 overlaps 192.168.1.240-192.168.1.250 of IPAddressPool "b": both have 192.168.1.240-192.168.1.250; an address may be in one pool only',
       },
     ]);
   });

@@ -47,26 +47,54 @@ export function validateResource(
   stored: ConfigResources,
   inForce: Config = parseConfig(stored).config,
 ): ConfigIssue[] {
-  const list = listOfKind[resource.kind];
-  if (!list) return [];
-  const before = stored[list].find(({ metadata }) => metadata.name === resource.metadata.name);
-  const metadata = { ...resource.metadata, creationTimestamp: youngest };
-  const rest = stored[list].filter((other) => other !== before);
-  const was = parseConfig(stored, inForce);
-  const after = { ...stored, [list]: [...rest, { ...resource, metadata }] };
-  // A rejected write must not leave an earlier version.
-  const others = list === "communities" ? [] : was.config[list].filter(({ name }) => name !== metadata.name);
-  const { issues } = parseConfig(after, { ...was.config, [list]: others });
+  if (!listOfKind[resource.kind]) return [];
   const subject = keyOf(resource);
-  const known = new Set(was.issues.map(({ kind, name }) => `${kind}/${name}`));
-  return issues.flatMap((issue) => {
-    const key = `${issue.kind}/${issue.name}`;
+  return validateChange({ written: [resource], removed: [] }, stored, inForce).flatMap((issue) => {
     if (mayBecomeValid.has(issue.code)) return [];
-    if (key === subject) return [issue];
-    if (known.has(key)) return [];
+    if (`${issue.kind}/${issue.name}` === subject) return [issue];
     const params = { kind: issue.kind, name: issue.name, details: issue.message };
     return issueOf(resource, "spec", reason("object.takes-out-of-force", params));
   });
+}
+
+/** Objects that are written and deleted together. */
+export interface ConfigChange {
+  readonly written: readonly Resource[];
+  readonly removed: readonly Resource[];
+}
+
+/** The objects after the change. In a conflict, a written one loses against those that stay as they are. */
+export function resourcesAfter(stored: ConfigResources, { written, removed }: ConfigChange): ConfigResources {
+  const changed = new Set([...written, ...removed].map(keyOf));
+  const lists = Object.entries(listOfKind).map(([kind, list]) => [
+    list,
+    [
+      ...stored[list].filter((object) => !changed.has(keyOf(object))),
+      ...written
+        .filter((object) => object.kind === kind)
+        .map((object) => ({ ...object, metadata: { ...object.metadata, creationTimestamp: youngest } })),
+    ],
+  ]);
+  return { ...stored, ...Object.fromEntries(lists) };
+}
+
+/** The issues of the written objects, and of the others that the change would make invalid. */
+export function validateChange(
+  change: ConfigChange,
+  stored: ConfigResources,
+  inForce: Config,
+): ConfigIssue[] {
+  const was = parseConfig(stored, inForce);
+  const written = new Set(change.written.map(keyOf));
+  // A rejected write must not leave an earlier version.
+  const earlier = Object.entries(listOfKind).flatMap(([kind, list]) =>
+    list === "communities"
+      ? []
+      : [[list, was.config[list].filter(({ name }) => !written.has(`${kind}/${name}`))]],
+  );
+  const { issues } = parseConfig(resourcesAfter(stored, change), Object.fromEntries(earlier));
+  const known = new Set(was.issues.map(({ kind, name }) => `${kind}/${name}`));
+  return issues.filter(({ kind, name }) => written.has(`${kind}/${name}`) || !known.has(`${kind}/${name}`));
 }
 
 /** Why this object may not be deleted: as in MetalLB, a BFDProfile that a BGPPeer names. */

@@ -1,3 +1,4 @@
+import { helmValuesOf, isOfHelmValues } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 
 /** The source of an object outside the cluster, which would undo a change made here. */
@@ -11,16 +12,6 @@ export interface Owner {
 
 type Metadata = Partial<Pick<ServiceView, "name" | "labels" | "annotations">>;
 type Owned = { kind?: string; metadata: Metadata };
-
-/** The key of each kind in the chart's value `configuration`. */
-const chartKeys: Readonly<Record<string, string>> = {
-  IPAddressPool: "ipAddressPools",
-  L2Advertisement: "l2Advertisements",
-  BGPAdvertisement: "bgpAdvertisements",
-  BGPPeer: "bgpPeers",
-  BFDProfile: "bfdProfiles",
-  Community: "communities",
-};
 
 /** What writes a Service: a Gateway, another controlling object, or a tool. */
 export function ownerOfService(view: ServiceView): { by: string; name: string } | undefined {
@@ -55,15 +46,7 @@ export function ownerOf(object: Owned): Owner | undefined {
     ["Argo CD", /^(helm|argo)/i.test(tool) ? instance : undefined],
   ];
   const first = found.find(([, name]) => name);
-  const helmValues = helmValuesOf(object);
+  // Another chart's objects have values that we do not know.
+  const helmValues = isOfHelmValues(object) && helmValuesOf(object);
   return first && { by: first[0], name: first[1] ?? "", ...(helmValues && { helmValues }) };
-}
-
-/** The chart's Job marks its objects with their names. Another chart's objects have values that we do not know. */
-function helmValuesOf({ kind = "", metadata: { name, annotations } }: Owned): string[] | undefined {
-  if (!chartKeys[kind] || annotations?.["chart.metallb.io/name"] !== name) return undefined;
-  const value = `configuration.${chartKeys[kind]}.${name}`;
-  return kind === "IPAddressPool" && name === "first-pool"
-    ? ["configuration.layer2Addresses", value]
-    : [value];
 }

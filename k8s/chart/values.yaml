@@ -11,7 +11,7 @@ fullnameOverride: ""
 # Handle only Services with this loadBalancerClass. If empty, only Services without a class are handled.
 loadBalancerClass: ""
 
-# New: pools, advertisements and peers that a Job applies for you (see docs/installation.md). If this value is not set, the
+# New: pools, advertisements and peers that the controller creates and maintains for you (see docs/installation.md). If this value is not set, the
 # chart does not change or delete any such object. If it is {}, the chart deletes the objects that it created.
 configuration:
   # Creates a pool named first-pool and an L2Advertisement for it. Give one address range or a list of ranges.

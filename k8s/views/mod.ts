@@ -10,7 +10,6 @@ export {
   steeredSliceView,
 } from "./announced.ts";
 export { establishedOnOf, establishedSessionView } from "./bgp_sessions.ts";
-export { chartStatusName, unappliedValuesView } from "./chart_status.ts";
 export { type ConfigObject, configObject } from "./config_object.ts";
 export { daemonSetView } from "./daemon_set.ts";
 export {

@@ -12,6 +12,8 @@ export interface AdmissionRequest {
   oldObject?: Resource;
   /** The user who writes, as the API server names them. */
   username?: string;
+  /** The name under which the client writes its fields. */
+  fieldManager?: string;
   /** Nothing will be stored, whatever the result. */
   isDryRun?: true;
   /** The object is being deleted and waits for its finalizers to be removed. */
@@ -25,7 +27,15 @@ export interface AdmissionResult {
   warnings: string[];
 }
 
+/** The verdict about a change of the Helm value `configuration`. */
+export interface ValuesReview {
+  refusal: string | undefined;
+  warnings: string[];
+}
+
 /** Answers at once, from memory; undefined until the configuration has been read. */
 export interface AdmissionPort {
   review(request: AdmissionRequest): AdmissionResult | undefined;
+  /** `data` is that of the Secret into which the chart renders the value. */
+  reviewValues(data: unknown): ValuesReview | undefined;
 }

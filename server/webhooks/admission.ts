@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { convertObject } from "#core/config/conversion/mod.ts";
-import { type ConfigIssue, isConflict, type Resource } from "#core/config/mod.ts";
+import { type ConfigIssue, helmFieldManager, isConflict, type Resource } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { isTextMap } from "#core/schema/mod.ts";
 import type { AdmissionPort, AdmissionRequest } from "../ports.ts";
 import { MalformedReview, readReview } from "./review.ts";
@@ -35,6 +36,7 @@ const schema = v.object({
     object: v.nullish(object),
     oldObject: v.nullish(object),
     dryRun: v.nullish(v.boolean(), false),
+    options: v.nullish(v.object({ fieldManager: text })),
     userInfo: v.nullish(v.object({ username: text })),
   }),
 });
@@ -66,13 +68,15 @@ export function answerAdmission(kind: string, body: string, port: AdmissionPort)
     ...(request.oldObject && { oldObject: toResource(request.oldObject, nameOf(request)) }),
     isBeingDeleted: Boolean(request.object?.metadata.deletionTimestamp),
     ...(request.userInfo?.username && { username: request.userInfo.username }),
+    ...(request.options?.fieldManager && { fieldManager: request.options.fieldManager }),
     ...(request.dryRun && { isDryRun: true }),
   };
   const result = port.review(reviewed);
   if (!result) return undefined;
-  // A dry run checks one object at a time (kubectl diff, Argo CD): another file of the same change may resolve a
-  // conflict.
-  const isPassing = (issue: ConfigIssue): boolean => Boolean(request.dryRun) && isConflict(issue);
+  // A dry run checks one object at a time (kubectl diff, Argo CD), and so does the controller when it applies the Helm values. Another
+  // object of the same change may resolve a conflict.
+  const isPartOfChange = request.dryRun || reviewed.fieldManager === helmFieldManager;
+  const isPassing = (issue: ConfigIssue): boolean => isPartOfChange && isConflict(issue);
   const passing = result.issues.filter(isPassing);
   const issues = result.issues.filter((issue) => !isPassing(issue)).slice(0, notesMax);
   const warnings = [...passing.map(({ message }) => message), ...result.warnings].slice(0, notesMax);
@@ -81,6 +85,24 @@ export function answerAdmission(kind: string, body: string, port: AdmissionPort)
     ...(issues.length > 0 && { status: denial(kind, reviewed.name, issues) }),
     ...(warnings.length > 0 && { warnings }),
   });
+}
+
+/** The answer to the AdmissionReview of the Secret with the Helm values; undefined until the port has read the configuration. */
+export function answerValues(body: string, port: AdmissionPort): object | undefined {
+  const { apiVersion, kind, request } = readReview("an AdmissionReview", schema, body);
+  const { uid, object, oldObject } = request;
+  // Helm writes the Secret in every upgrade, which must also work while earlier values are not applied.
+  const isUnchanged = isEqual(object?.data, oldObject?.data);
+  const result = isUnchanged ? { refusal: undefined, warnings: [] } : port.reviewValues(object?.data);
+  if (!result) return undefined;
+  const { refusal, warnings } = result;
+  const message = `the Helm value configuration is refused: ${refusal}`;
+  const status = refusal && { status: "Failure", code: 400, reason: "BadRequest", message };
+  return {
+    apiVersion,
+    kind,
+    response: { uid, allowed: !refusal, status, warnings: warnings.slice(0, notesMax) },
+  };
 }
 
 /** With `generateName` the API server has not chosen the name yet. */

@@ -3,7 +3,7 @@ import { bodyLimit } from "hono/body-limit";
 import type { Fault } from "../fault.ts";
 import { largeBodiesInTurn } from "../load/large_bodies.ts";
 import type { AdmissionPort } from "../ports.ts";
-import { answerAdmission } from "./admission.ts";
+import { answerAdmission, answerValues } from "./admission.ts";
 import { answerConversion } from "./conversion.ts";
 import { MalformedReview } from "./review.ts";
 
@@ -30,14 +30,16 @@ export function createWebhooks({ admission, fault = console.error }: WebhookOpti
       onError: (c) => c.text(`the body is larger than ${bodyBytesMax} bytes`, 413),
     }),
   );
-  for (const { path, kind } of validatedKinds) {
+  const serve = (path: string, answerTo: (body: string) => object | undefined): void => {
     app.post(path, async (c) => {
-      const answer = answerAdmission(kind, await c.req.text(), admission);
+      const answer = answerTo(await c.req.text());
       if (answer) return c.json(answer);
       c.header("Retry-After", "1");
       return c.text("the controller has not listed the configuration yet; try again in a moment", 503);
     });
-  }
+  };
+  for (const { path, kind } of validatedKinds) serve(path, (body) => answerAdmission(kind, body, admission));
+  serve("/validate-helm-values", (body) => answerValues(body, admission));
   app.post(conversionPath, async (c) => c.json(answerConversion(await c.req.text())));
   app.notFound((c) => c.text(`${c.req.method} ${c.req.path} is not a webhook of this server`, 404));
   app.onError((error, c) => {

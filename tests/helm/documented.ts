@@ -11,13 +11,13 @@ const chartKeys = Object.keys(parse(read("k8s/chart/values.yaml")));
 const matches = (page: string, pattern: RegExp): string[] =>
   Array.from(read(page).matchAll(pattern), ([, found = ""]) => found);
 
-/** The values in YAML blocks, including those inside an object of Flux, Argo CD or K3s. */
+/** The values in YAML blocks, including those inside an object of Flux or K3s. */
 export function valuesBlocks(page: string): Values[] {
   return matches(page, /^```yaml\n(.*?)^```/gms)
     .flatMap(documents)
     .map((block) => {
-      const { values, valuesContent = "", source } = block.spec ?? {};
-      return values ?? parse(valuesContent) ?? source?.helm?.valuesObject ?? block;
+      const { values, valuesContent = "" } = block.spec ?? {};
+      return values ?? parse(valuesContent) ?? block;
     })
     .filter((values) => chartKeys.some((key) => key in values));
 }

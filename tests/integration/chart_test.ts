@@ -180,8 +180,6 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
         `leases/${leaseName}`,
         "configmaps/metallb-history",
         "configmaps/metallb-incidents",
-        // The chart installs it with the value "configuration".
-        "configmaps/metallb-chart-status",
       ];
       const named = objects
         .flatMap(({ rules = [] }) => rules as { resources?: string[]; resourceNames?: string[] }[])

@@ -180,47 +180,24 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     expect(await notesAt(minimumMi * 2 ** 20)).not.toContain("WARNING");
   });
 
-  test("a password is only in a Secret, which is no hook; the Job reaches MicroK8s' API server", async () => {
+  test("a password is only in a Secret, and nothing is a hook or waits for an address", async () => {
     const bgpPeers = { router: { myASN: 1, peerASN: 2, peerAddress: "192.0.2.99", password: "hunter2" } };
-    const all = documents(
-      await template({ configuration: { bgpPeers }, networkpolicies: { enabled: true } }),
-    );
-    const having = (text: string) => all.filter((each) => JSON.stringify(each).includes(text));
-    expect(having("hunter2").map(({ kind, metadata }) => [kind, metadata.annotations])).toEqual([
-      ["Secret", undefined],
+    const console = { service: { type: "LoadBalancer" } };
+    const text = await template({ configuration: { bgpPeers }, console });
+    const having = documents(text).filter((each) => JSON.stringify(each).includes("hunter2"));
+    expect(having.map(({ kind }) => kind)).toEqual(["Secret"]);
+    expect(text).not.toMatch(/kind: Job|\/hook/);
+  });
+
+  test("the controller gets further permissions only with the value, and only in its namespace", async () => {
+    const titles = async (values) =>
+      documents(await template(values)).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    const without = await titles({});
+    expect((await titles({ configuration })).filter((title) => !without.includes(title)).sort()).toEqual([
+      "Role metallb-configuration",
+      "RoleBinding metallb-configuration",
+      "Secret metallb-values",
     ]);
-    expect(having("16443").map(({ metadata }) => metadata.name)).toContain("metallb-configuration");
-  });
-
-  test.each([
-    ["LoadBalancer", true],
-    ["ClusterIP", false],
-  ])("with a console of type %s the pool comes before the hooks: %p", async (type, isEarly) => {
-    expect(
-      (await template({ configuration, console: { service: { type } } }, "--no-hooks")).includes("kind: Job"),
-    ).toBe(isEarly);
-  });
-
-  test("Argo CD runs one Job, and does not wait until the console's Ingress or Service has an address", async () => {
-    const console = {
-      url: "https://example.net",
-      ingress: { enabled: true },
-      service: { type: "LoadBalancer" },
-    };
-    const jobs = documents(await template({ configuration, console })).filter(({ kind }) => kind === "Job");
-    expect(jobs.map(({ metadata }) => metadata.annotations["argocd.argoproj.io/hook"]).sort()).toEqual([
-      "Skip",
-      "Sync",
-    ]);
-  });
-
-  test("removeInUse changes an object that is no hook, so Argo CD syncs", async () => {
-    const [without, withIt] = await Promise.all(
-      [false, true].map((removeInUse) =>
-        template({ configuration: { ...configuration, removeInUse } }, "--no-hooks"),
-      ),
-    );
-    expect(withIt).not.toBe(without);
   });
 
   test("check reads the objects of the rendered chart", async () => {

@@ -236,7 +236,7 @@ describe("ConfigurationState", () => {
     await label("core");
     await results({ ...valid, "speaker-node1": "Invalid" });
     expect((await stateOf("speaker-node1")).errorSummary).toContain(
-      'BGPPeer "edge": spec.peerAddress: 192.0.2.4 port 179 is the peer of the older BGPPeer "core" already',
+      'BGPPeer "edge": spec.peerAddress: 192.0.2.4 port 179 is the peer of BGPPeer "core" already',
     );
     await label(null);
     await results(valid);

@@ -39,6 +39,8 @@ const sources = {
   "oauth2-proxy": { pin: "oauth2-proxy=7.15.1", right: oauth2Proxy },
   traefik: { pin: "traefik=3.7.1", right: version("3.x", "version") },
   coredns: { pin: "coredns=1.8.4", right: version("1.x", "-version") },
+  argocd: { pin: "argocd-cli=3.4.3", right: version("3.x", "version", "--client", "--short") },
+  "redis-server": { pin: "redis-server=7.2.4", right: version(">=6", "--version") },
   actionlint: { pin: "actionlint=1.7.12", right: version("^1.7", "--version") },
 } satisfies Record<string, Source>;
 

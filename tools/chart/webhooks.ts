@@ -8,6 +8,28 @@ const annotations = `  {{- if include "metallb.usesCertManager" . }}
     ${caInjection}
   {{- end }}`;
 
+/** It must never block the upgrade that repairs a controller, so it ignores `validationFailurePolicy`. The controller checks the values again. */
+const valuesWebhook = `  {{- if kindIs "map" .Values.configuration }}
+  - name: valuesvalidationwebhook.metallb.io
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 10
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: {{ .Release.Namespace | quote }} }
+    objectSelector:
+      matchLabels: {chart.metallb.io/values: "true"}
+    clientConfig:
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-helm-values, port: 443}
+    rules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [secrets]
+        scope: Namespaced
+  {{- end }}`;
+
 /** The Service, the Secret and the configuration of the webhooks. Their names are MetalLB's in every release. */
 export function webhookTemplate(text: string): string {
   refuseTemplates(text, path);
@@ -24,7 +46,9 @@ function part(document: Document): string {
     `kind: ${kind}`,
     metadata(name, isNamespaced, "controller"),
     ...(kind === "Service" ? [service(document)] : []),
-    ...(kind === "ValidatingWebhookConfiguration" ? [annotations, configuration(document)] : []),
+    ...(kind === "ValidatingWebhookConfiguration"
+      ? [annotations, configuration(document), valuesWebhook]
+      : []),
   ].join("\n");
 }
 

@@ -110,6 +110,16 @@ const metallbs: readonly Alert[] = [
 
 const allocation: readonly Alert[] = [
   {
+    name: "MetalLBValuesNotApplied",
+    severity: "warning",
+    expr: "max by (reason) (metallb_controller_helm_values_unapplied) == 1",
+    for: "1m",
+    summary: "Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})",
+    description: "The previous objects stay in effect. The command names the object and the reason.",
+    command: commands.status,
+    page: "problems.md#chart.not-applied",
+  },
+  {
     name: "MetalLBServicePending",
     severity: "warning",
     expr: "max(metallb_controller_service_pending_oldest_seconds) > 300",

@@ -17,26 +17,26 @@ export const configurationRows = {
     },
     remedy: { en: "Correct the field that the message names", ko: "메시지에 나온 필드를 고치세요" },
   },
-  "chart.job-failed": {
-    ...unapplied,
-    text: {
-      en: "the chart's Job could not apply the Helm value configuration",
-      ko: "차트의 잡이 Helm 값 configuration을 적용하지 못했습니다",
-    },
-    remedy: {
-      en: "Correct what the Job's message names, and then upgrade or sync the release again",
-      ko: "잡의 메시지에 나온 문제를 고친 뒤 릴리스를 다시 업그레이드하거나 동기화하세요",
-    },
-  },
   "chart.not-applied": {
     ...unapplied,
     text: {
-      en: "the chart's Job has not applied the Helm value configuration yet",
-      ko: "차트의 잡이 Helm 값 configuration을 아직 적용하지 않았습니다",
+      en: "the controller has not applied the Helm value configuration. The previous objects stay in effect",
+      ko: "컨트롤러가 Helm 값 configuration을 적용하지 않았습니다. 이전 오브젝트가 그대로 적용됩니다",
     },
     remedy: {
-      en: "If no upgrade is in progress, upgrade or sync the whole release again, with its hooks. To see whether the Job is stuck, run: `kubectl -n {namespace} describe jobs,pods -l app.kubernetes.io/component=configuration`",
-      ko: "진행 중인 업그레이드가 없다면 훅을 포함해 릴리스 전체를 다시 업그레이드하거나 동기화하세요. 잡이 멈춰 있는지 보려면 다음을 실행하세요: `kubectl -n {namespace} describe jobs,pods -l app.kubernetes.io/component=configuration`",
+      en: "Correct what the message names, and then upgrade or sync the release again",
+      ko: "메시지에 나온 문제를 고친 뒤 릴리스를 다시 업그레이드하거나 동기화하세요",
+    },
+  },
+  "chart.edit-kept": {
+    ...unapplied,
+    text: {
+      en: "somebody has edited this object of the Helm values, and the controller cannot revert that edit",
+      ko: "Helm 값에 있는 이 오브젝트를 누군가 수정했는데, 컨트롤러가 그 수정을 되돌릴 수 없습니다",
+    },
+    remedy: {
+      en: "Make the same change in the Helm values, or undo the edit yourself",
+      ko: "Helm 값에도 같은 변경을 적용하거나 수정을 직접 되돌리세요",
     },
   },
   "lint.no-node": {

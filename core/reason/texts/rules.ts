@@ -38,7 +38,7 @@ export const ruleTexts = {
   "rule.pool-too-many-ranges":
     "it has {count} entries; {rangesMax} are supported: write neighbouring ones as one range, or use several pools",
   "rule.pool-overlap":
-    '{range} overlaps {otherRange} of the older IPAddressPool "{pool}": both have {overlap}; an address may be in one pool only',
+    '{range} overlaps {otherRange} of IPAddressPool "{pool}": both have {overlap}; an address may be in one pool only',
   "rule.pool-overlap-itself":
     "{range} overlaps {otherRange} in spec.addresses[{index}]: both have {overlap}; an address may be in one range only",
   "rule.pool-aggregate-too-wide":
@@ -76,7 +76,7 @@ export const ruleTexts = {
   "rule.advertisement-community-unknown":
     '"{text}" is neither a community such as 65000:100 nor an alias of a Community object; known aliases: {known}',
   "rule.advertisement-local-pref-conflict":
-    '{localPref} differs from {otherLocalPref} of the older BGPAdvertisement "{otherAdvertisement}", and both announce the same prefixes of IPAddressPool "{pool}" to a common peer from a common node; give both the same localPref, or different aggregation lengths, peers or nodes',
+    '{localPref} differs from {otherLocalPref} of BGPAdvertisement "{otherAdvertisement}", and both announce the same prefixes of IPAddressPool "{pool}" to a common peer from a common node; give both the same localPref, or different aggregation lengths, peers or nodes',
   "rule.advertisement-aggregation-too-short":
     '{length} is shorter than {prefix} of IPAddressPool "{pool}", so it would announce addresses outside the pool; allowed are {shortest} to {longest}',
   "rule.advertisement-echo":
@@ -88,7 +88,7 @@ export const ruleTexts = {
   "rule.community-number": '"{text}" has "{bad}", which is not a number from 0 to {max}',
   "rule.community-name-missing": "the alias has no name",
   "rule.community-duplicate":
-    '"{name}" is already defined by the older Community "{other}"; each alias may be defined once',
+    '"{name}" is already defined by Community "{other}"; each alias may be defined once',
   "rule.community-duplicate-2": '"{name}" is already defined at {path}; each alias may be defined once',
   "rule.neither-set": "neither {one} nor {other} is set; exactly one is allowed",
   "rule.both-set": "both {one} and {other} are set; exactly one is allowed",
@@ -109,7 +109,7 @@ export const ruleTexts = {
   "rule.peer-duration-malformed-2": "{text} is not a duration; write it as 90s or 1m30s",
   "rule.peer-connect-time": '"{text}" is not allowed; allowed are whole seconds from 1s to 65535s',
   "rule.peer-same-target":
-    '{target} is the peer of the older BGPPeer "{other}" already, on a node that both select; select other nodes, or name another address, port or VRF',
+    '{target} is the peer of BGPPeer "{other}" already, on a node that both select; select other nodes, or name another address, port or VRF',
   "rule.peer-bfd-profile-unknown":
     'there is no valid BFDProfile named "{bfdProfile}"; known profiles: {known}',
   "rule.peer-echo":

@@ -43,12 +43,15 @@ function rejected(state: ClusterState): Detected[] {
 }
 
 function unappliedValues(state: ClusterState): Detected[] {
-  const unapplied = state.latest("ownPods")?.unapplied;
-  if (!unapplied) return [];
-  const { namespace, error } = unapplied;
-  const subject = { kind: "Cluster", name: "Helm values" } as const;
-  if (error === undefined) return [problemOf("chart.not-applied", subject, { namespace })];
-  return [{ ...problemOf("chart.job-failed", subject), text: error.replaceAll("\n", " ") }];
+  const { refusal, keptEdits = [] } = state.latest("helmValues") ?? {};
+  const refused = problemOf("chart.not-applied", { kind: "Cluster", name: "Helm values" });
+  return [
+    ...(refusal === undefined ? [] : [{ ...refused, text: refusal }]),
+    ...keptEdits.map(({ kind, name, text }) => ({
+      ...problemOf("chart.edit-kept", { kind: kind as SubjectKind, name }),
+      text,
+    })),
+  ];
 }
 
 export function ofFinding({ kind, name, why }: ConfigFinding): Detected {

@@ -124,6 +124,9 @@ spec:
             {{- if include "metallb.marksDeadPods" . }}
             - { name: METALLB_MARK_DEAD_PODS, value: "true" }
             {{- end }}
+            {{- if kindIs "map" .Values.configuration }}
+            - { name: METALLB_APPLY_HELM_VALUES, value: "true" }
+            {{- end }}
             - name: METALLB_POD_NAME
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             {{- if .Values.speaker.memberlist.enabled }}

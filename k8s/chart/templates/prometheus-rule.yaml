@@ -87,6 +87,18 @@ spec:
         {{- end }}
     - name: metallb.allocation
       rules:
+        {{- if and .moreAlerts.enabled (not (has "MetalLBValuesNotApplied" .moreAlerts.except)) }}
+        - alert: MetalLBValuesNotApplied
+          expr: >-
+            max by (reason) (metallb_controller_helm_values_unapplied) == 1
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ `"Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})"` }}
+            description: {{ `"The previous objects stay in effect. The command names the object and the reason. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#chart.not-applied" $manual | quote }}
+        {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBServicePending" .moreAlerts.except)) }}
         - alert: MetalLBServicePending
           expr: >-

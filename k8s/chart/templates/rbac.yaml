@@ -113,11 +113,6 @@ rules:
     resources: [configmaps]
     resourceNames: [metallb-safe-mode]
     verbs: [list, watch]
-  # Whether the Helm chart's Job has applied the value "configuration".
-  - apiGroups: [""]
-    resources: [configmaps]
-    resourceNames: [metallb-chart-status]
-    verbs: [list, watch]
   # The record of who has, or had last, each address.
   - apiGroups: [""]
     resources: [configmaps]

@@ -136,4 +136,24 @@ webhooks:
         operations: [CREATE, UPDATE]
         resources: [l2advertisements]
         scope: "*"
+  {{- if kindIs "map" .Values.configuration }}
+  - name: valuesvalidationwebhook.metallb.io
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 10
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: {{ .Release.Namespace | quote }} }
+    objectSelector:
+      matchLabels: {chart.metallb.io/values: "true"}
+    clientConfig:
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-helm-values, port: 443}
+    rules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [secrets]
+        scope: Namespaced
+  {{- end }}
 {{- end }}

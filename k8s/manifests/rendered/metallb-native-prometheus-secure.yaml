@@ -2167,15 +2167,6 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
-  - metallb-chart-status
-  resources:
-  - configmaps
-  verbs:
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resourceNames:
   - metallb-addresses
   resources:
   - configmaps
@@ -3200,6 +3191,17 @@ spec:
         severity: critical
   - name: metallb.allocation
     rules:
+    - alert: MetalLBValuesNotApplied
+      annotations:
+        description: 'The previous objects stay in effect. The command names the object
+          and the reason. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#chart.not-applied
+        summary: Pools, advertisements or peers differ from the Helm values ({{ $labels.reason
+          }})
+      expr: max by (reason) (metallb_controller_helm_values_unapplied) == 1
+      for: 1m
+      labels:
+        severity: warning
     - alert: MetalLBServicePending
       annotations:
         description: 'The command names the Service and the reason. Run this first:

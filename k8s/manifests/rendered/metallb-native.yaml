@@ -2167,15 +2167,6 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
-  - metallb-chart-status
-  resources:
-  - configmaps
-  verbs:
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resourceNames:
   - metallb-addresses
   resources:
   - configmaps

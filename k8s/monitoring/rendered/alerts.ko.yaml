@@ -64,6 +64,15 @@ groups:
           runbook_url: docs/ko/problems.md#bgp.session-down
   - name: metallb.allocation
     rules:
+      - alert: MetalLBValuesNotApplied
+        expr: max by (reason) (metallb_controller_helm_values_unapplied) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})
+          description: "The previous objects stay in effect. The command names the object and the reason. 먼저 실행할 명령: metallb status --namespace metallb-system"
+          runbook_url: docs/ko/problems.md#chart.not-applied
       - alert: MetalLBServicePending
         expr: max(metallb_controller_service_pending_oldest_seconds) > 300
         for: 1m

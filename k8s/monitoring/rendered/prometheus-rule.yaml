@@ -72,6 +72,15 @@ spec:
             runbook_url: docs/problems.md#bgp.session-down
     - name: metallb.allocation
       rules:
+        - alert: MetalLBValuesNotApplied
+          expr: max by (reason) (metallb_controller_helm_values_unapplied) == 1
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})
+            description: "The previous objects stay in effect. The command names the object and the reason. Run this first: metallb status --namespace metallb-system"
+            runbook_url: docs/problems.md#chart.not-applied
         - alert: MetalLBServicePending
           expr: max(metallb_controller_service_pending_oldest_seconds) > 300
           for: 1m

@@ -38,7 +38,7 @@ export const rulesKo = {
   "rule.pool-too-many-ranges":
     "항목이 {count}개입니다. {rangesMax}개까지 지원합니다. 이웃한 주소를 한 범위로 쓰거나 풀을 나누십시오",
   "rule.pool-overlap":
-    '{range} 범위가 먼저 적용된 IPAddressPool "{pool}"의 {otherRange} 범위와 {overlap}에서 겹칩니다. 주소는 한 풀에만 있을 수 있습니다',
+    '{range} 범위가 IPAddressPool "{pool}"의 {otherRange} 범위와 {overlap}에서 겹칩니다. 주소는 한 풀에만 있을 수 있습니다',
   "rule.pool-overlap-itself":
     "{range} 범위가 spec.addresses[{index}]의 {otherRange} 범위와 {overlap}에서 겹칩니다. 주소는 한 범위에만 있을 수 있습니다",
   "rule.pool-aggregate-too-wide":
@@ -76,7 +76,7 @@ export const rulesKo = {
   "rule.advertisement-community-unknown":
     '"{text}" 값은 65000:100 같은 커뮤니티도 Community 객체의 별칭도 아닙니다. 있는 별칭: {known}',
   "rule.advertisement-local-pref-conflict":
-    '{localPref} 값이 먼저 적용된 BGPAdvertisement "{otherAdvertisement}"의 {otherLocalPref} 값과 다른데, 둘 다 IPAddressPool "{pool}"의 같은 프리픽스를 같은 노드에서 같은 피어로 광고합니다. localPref를 같게 하거나 집계 길이, 피어, 노드를 다르게 하십시오',
+    '{localPref} 값이 BGPAdvertisement "{otherAdvertisement}"의 {otherLocalPref} 값과 다른데, 둘 다 IPAddressPool "{pool}"의 같은 프리픽스를 같은 노드에서 같은 피어로 광고합니다. localPref를 같게 하거나 집계 길이, 피어, 노드를 다르게 하십시오',
   "rule.advertisement-aggregation-too-short":
     '{length} 값이 IPAddressPool "{pool}"의 {prefix}보다 짧아 풀 밖의 주소까지 광고합니다. {shortest}~{longest} 사이의 값을 쓰십시오',
   "rule.advertisement-echo":
@@ -88,7 +88,7 @@ export const rulesKo = {
   "rule.community-number": '"{text}" 값의 "{bad}" 부분이 0~{max} 사이의 숫자가 아닙니다',
   "rule.community-name-missing": "별칭에 이름이 없습니다",
   "rule.community-duplicate":
-    '"{name}" 별칭은 먼저 적용된 Community "{other}"에 이미 있습니다. 별칭은 한 번만 정의할 수 있습니다',
+    '"{name}" 별칭은 Community "{other}"에 이미 있습니다. 별칭은 한 번만 정의할 수 있습니다',
   "rule.community-duplicate-2": '"{name}" 별칭은 {path}에 이미 있습니다. 별칭은 한 번만 정의할 수 있습니다',
   "rule.neither-set": "{one} 필드와 {other} 필드가 모두 없습니다. 둘 중 하나만 써야 합니다",
   "rule.both-set": "{one} 필드와 {other} 필드가 모두 있습니다. 둘 중 하나만 써야 합니다",
@@ -108,7 +108,7 @@ export const rulesKo = {
   "rule.peer-duration-malformed-2": "{text} 값은 시간이 아닙니다. 90s나 1m30s처럼 쓰십시오",
   "rule.peer-connect-time": '"{text}" 값은 쓸 수 없습니다. 1s~65535s 사이의 초 단위 값을 쓰십시오',
   "rule.peer-same-target":
-    '{target} 피어는 같은 노드에서 먼저 적용된 BGPPeer "{other}" 객체가 이미 씁니다. 다른 노드를 선택하거나 주소, 포트, VRF를 바꾸십시오',
+    '{target} 피어는 같은 노드에서 BGPPeer "{other}" 객체가 이미 씁니다. 다른 노드를 선택하거나 주소, 포트, VRF를 바꾸십시오',
   "rule.peer-bfd-profile-unknown": '올바른 BFDProfile "{bfdProfile}" 객체가 없습니다. 있는 프로필: {known}',
   "rule.peer-echo":
     'BFDProfile "{profile}"의 echoMode는 IPv6와 함께 쓸 수 없는데, BGPAdvertisement "{ad}" 설정이 IPv6 주소가 있는 IPAddressPool "{pool}" 풀을 BGPPeer "{peer}"에 보냅니다. echoMode를 false로 바꾸거나 광고 설정에 다른 피어만 지정하십시오',

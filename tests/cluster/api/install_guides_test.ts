@@ -1,4 +1,4 @@
-/** What an API server can verify of docs/k3s.md, docs/gitops.md and the Helm upgrade. K3s, Flux and Argo CD do not run. */
+/** What an API server can verify of docs/k3s.md, docs/gitops.md and the Helm upgrade. K3s and Flux do not run. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
@@ -64,18 +64,20 @@ describe.skipIf(lacking !== undefined)(
         `rm metallb-values.yaml\n${step("get values")}${step("k8s/chart").trim()} --set speaker.logLevel=debug`,
       );
       expect(await speaker()).toMatch(/debug.*"NET_ADMIN"/);
-      expect(atob(await get("secret/metallb-configuration", "{.data.METALLB_OBJECTS}"))).toContain(addresses);
+      expect(atob(await get("secret/metallb-values", "{.data.objects}"))).toContain(addresses);
       await shell(step("helm rollback"));
       expect(await speaker()).toBe(before);
     });
 
     test("the HelmRelease and the Application name the same chart and values, which the API server accepts", async () => {
       const { metadata, spec: flux } = example("HelmRelease");
-      const { source, destination, syncPolicy } = example("Application").spec;
+      const { sources, destination, syncPolicy } = example("Application").spec;
+      const [source] = sources;
       expect(example("GitRepository").metadata).toEqual({ name: flux.chart.spec.sourceRef.name, namespace });
       expect([metadata.namespace, destination.namespace]).toEqual([namespace, namespace]);
       expect(`./${source.path}`).toBe(flux.chart.spec.chart);
-      expect(source.helm).toEqual({ releaseName: flux.releaseName, valuesObject: flux.values });
+      expect(source.helm.releaseName).toBe(flux.releaseName);
+      expect(examplesOf("gitops.md")).toContainEqual(flux.values);
       for (const { labels } of [example("Namespace").metadata, syncPolicy.managedNamespaceMetadata])
         expect(labels).toEqual({ "pod-security.kubernetes.io/enforce": "privileged" });
 
@@ -83,7 +85,7 @@ describe.skipIf(lacking !== undefined)(
       const applied = await shell(`helm package ${source.path} --version 1.2.3+0123456789ab >/dev/null
       helm template ${flux.releaseName} metallb-1.2.3+*.tgz -n ${namespace} -f - <<< '${JSON.stringify(flux.values)}' |
         kubectl apply --server-side --force-conflicts --dry-run=server -f - -o=jsonpath='{.items[*].kind} {..image}'`);
-      expect(applied).toMatch(/Job.* localhost\/metallb-ts:[\d.]+$/);
+      expect(applied).toMatch(/Deployment.* localhost\/metallb-ts:[\d.]+$/);
       expect(applied).not.toContain("1.2.3");
     });
   },
