@@ -14,7 +14,7 @@ import {
 } from "#k8s/mod.ts";
 import { type ProbeAnswer, type Probes, startWithProbes } from "#server/speaker/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
-import { SpeakerConfiguration, sendClusterEvents, whyNoSuccessor } from "./cluster/mod.ts";
+import { SpeakerConfiguration, sendClusterEvents, suggestsUninstall, whyNoSuccessor } from "./cluster/mod.ts";
 import type { Connection, SpeakerDependencies } from "./connection.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
 import { FeatureTimes } from "./feature_times.ts";
@@ -159,13 +159,19 @@ async function start(
       if (ended.signal.aborted) return;
       ended.abort();
       metrics.stop();
-      const isUninstalled = () => callAsync(drivers["uninstall-watch"], (watch) => watch.isUninstalled());
+      const why = whyNoSuccessor(connection);
+      const isUninstalled = () =>
+        callAsync(drivers["uninstall-watch"], (watch) => watch.isUninstalled(why.then(suggestsUninstall)));
       const removal = async (): Promise<void> => {
         const leavesSomething = speaker.ask("kernel", (kernel, view) => kernel.leavesSomething(view));
         if (leavesSomething && (await isUninstalled())) send({ type: "uninstalled" });
       };
       const lastEvents = callAsync(drivers.events, (events) => events.flush());
-      await Promise.all([leave(connection, speaker, outputs, inbox), removal(), lastEvents]);
+      await Promise.all([
+        why.then((known) => leave(connection, speaker, outputs, inbox, known)),
+        removal(),
+        lastEvents,
+      ]);
       inbox.close();
       const lastOrder = () => callAsync(drivers.kernel, (kernel) => kernel.stop());
       await Promise.all([loop.then(lastOrder), served.stop()]);
@@ -256,8 +262,8 @@ async function leave(
   speaker: Speaker,
   { dataPlane, gossip, bgp, drivers }: Outputs,
   inbox: Inbox,
+  why: string | undefined,
 ): Promise<void> {
-  const why = await whyNoSuccessor(connection);
   const isRestart = why === undefined;
   connection.log.info(isRestart ? "a successor is expected" : "no successor is expected", { why });
   inbox.send({ type: "stop" });

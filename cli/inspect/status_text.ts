@@ -38,7 +38,8 @@ export interface ClusterStatus {
 export async function statusText(reading: ClusterReading, words: Wording): Promise<ClusterStatus> {
   const { translate } = words;
   const { state, connection, refused, rejectedBySpeakers } = reading;
-  if (isUninstalled(reading)) {
+  // An uninstallation leaves the configuration and the Services' addresses, which would look like a cluster in trouble.
+  if (reading.isUninstalled) {
     const text = translate("uninstalled", { namespace: connection.namespace, command: commandName() });
     return { text, needsAttention: true };
   }
@@ -93,13 +94,6 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
     .map((lines) => lines.join("\n"))
     .join("\n\n");
   return { text, needsAttention: isWrong };
-}
-
-/** An uninstallation leaves the configuration and the Services' addresses, which would look like a cluster in trouble. */
-function isUninstalled({ state, isControllerDown }: ClusterReading): boolean {
-  const own = state.latest("ownPods");
-  const hasNoPod = own?.controllers.length === 0 && state.speakers.all().length === 0;
-  return isControllerDown && hasNoPod && own.refusals.length === 0;
 }
 
 /** The overview of `/api/v1`, and results that only a reading from outside has. */

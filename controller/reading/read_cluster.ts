@@ -51,6 +51,8 @@ export interface ClusterReading {
   refused: string[];
   /** The Lease shows that no controller is running. */
   isControllerDown: boolean;
+  /** The controller and the speakers have run here, and none of their Pods is left. */
+  isUninstalled: boolean;
   /** Nodes of whose speakers only status objects are known: these may be out of date, and show no conflict. */
   unreported: string[];
   /** Why the controller cannot publish the speakers' reports. Its last ones are then ignored. */
@@ -115,7 +117,12 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
 
 type Loaded = Pick<
   ClusterReading,
-  "isControllerDown" | "unreported" | "publishError" | "rejectedBySpeakers" | "hasMoreProofs"
+  | "isControllerDown"
+  | "isUninstalled"
+  | "unreported"
+  | "publishError"
+  | "rejectedBySpeakers"
+  | "hasMoreProofs"
 >;
 
 /** Fills the state with the controller's own code. The speakers cannot be reached from here, so their status objects are used. */
@@ -182,8 +189,14 @@ function loadSpeakers({ loop }: Context, speakerObjects: SpeakerObjects): Loaded
   loop.send({ type: "podLosses", services: published?.podLosses ?? [] });
   loop.send({ type: "knownFailures", failures: published?.knownFailures ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
+  const { controllers, refusals } = loop.state.latest("ownPods") ?? {};
+  const hasNoPod =
+    controllers?.length === 0 && refusals?.length === 0 && loop.state.speakers.all().length === 0;
+  // A controller that has lost its permissions cannot give up its Lease.
+  const hadSpeakers = Object.keys(published?.speakers ?? {}).length > 0;
   return {
     isControllerDown,
+    isUninstalled: hasNoPod && (isControllerDown || hadSpeakers),
     publishError,
     hasMoreProofs: published?.hasMoreProofs ?? false,
     unreported: [...unreported].sort(),

@@ -5,5 +5,5 @@
 export { SpeakerConfiguration } from "./configuration.ts";
 export { sendClusterEvents } from "./events.ts";
 export { ServiceEvents } from "./service_events.ts";
-export { whyNoSuccessor } from "./successor.ts";
+export { suggestsUninstall, whyNoSuccessor } from "./successor.ts";
 export { UninstallWatch } from "./uninstall.ts";

@@ -22,6 +22,14 @@ import type { Connection } from "../connection.ts";
 /** How long the speaker waits for the API server. Its Pod has 5 s to stop, and needs the rest for the handover. */
 const answerWithinMs = 1_000;
 
+const withoutPermissions = "the speaker has lost its permissions, as in an uninstall";
+const withoutDaemonSet = "no DaemonSet wants a speaker on this node";
+
+/** Whether that result of {@link whyNoSuccessor} is what a speaker sees during an uninstall. */
+export function suggestsUninstall(why: string | undefined): boolean {
+  return why === withoutPermissions || why === withoutDaemonSet;
+}
+
 /** Returns why this speaker expects no successor, as a sentence for the log, or undefined if it expects one. */
 export async function whyNoSuccessor(connection: Connection): Promise<string | undefined> {
   const { options, cluster, clock } = connection;
@@ -38,7 +46,7 @@ export async function whyNoSuccessor(connection: Connection): Promise<string | u
       sleep(clock, answerWithinMs, decided.signal).then(() => byWatches),
     ]);
   } catch (error) {
-    return hasCode(error, 401, 403) ? "the speaker has lost its permissions, as in an uninstall" : byWatches;
+    return hasCode(error, 401, 403) ? withoutPermissions : byWatches;
   } finally {
     decided.abort();
   }
@@ -70,5 +78,5 @@ async function askApiServer(
   const why = whyNotReplaced(pod && podView(pod), node && nodeView(node));
   if (why || !node || !daemonSets) return why;
   const wantsSpeaker = (daemonSet: KubeObject): boolean => placesSpeakerOn(daemonSet, node);
-  return daemonSets.items.some(wantsSpeaker) ? undefined : "no DaemonSet wants a speaker on this node";
+  return daemonSets.items.some(wantsSpeaker) ? undefined : withoutDaemonSet;
 }

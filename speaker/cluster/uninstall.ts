@@ -36,14 +36,19 @@ export class UninstallWatch {
     });
   }
 
-  async isUninstalled(): Promise<boolean> {
+  /**
+   * If an uninstall `isLikely`, the controller's Pods get as much time as the speakers'. Argo CD deletes in the foreground, and they then go
+   * later than the speakers, because a ReplicaSet stands between them and their Deployment.
+   */
+  async isUninstalled(isLikely: Promise<boolean>): Promise<boolean> {
     const { clock } = this.connection;
     const { signal } = this.#ended;
     await sleep(clock, controllersWithinMs, signal);
     const givesUpAt = clock.steady() + speakersWithinMs;
     while (this.#pods.size > 0) {
       if (signal.aborted) return false;
-      if ([...this.#pods.values()].includes("controller") || clock.steady() >= givesUpAt) return false;
+      const isRestart = [...this.#pods.values()].includes("controller") && !(await isLikely);
+      if (isRestart || clock.steady() >= givesUpAt) return false;
       await sleep(clock, lookAgainMs, signal);
     }
     return this.#hasSeenPods;

@@ -13,7 +13,13 @@ function pod(name, deletionTimestamp) {
 }
 
 /** The API server refuses new requests before the Pods are deleted, as it does in an uninstall. */
-async function isUninstalled({ existing = all, deleted, isWatchBroken = false }) {
+async function isUninstalled({
+  existing = all,
+  deleted,
+  deletedLater = [],
+  isLikely = true,
+  isWatchBroken = false,
+}) {
   const client = new MemoryApi();
   const clock = new ManualClock();
   for (const name of existing) client.put(resources.pods, pod(name));
@@ -26,8 +32,10 @@ async function isUninstalled({ existing = all, deleted, isWatchBroken = false })
     };
   if (isWatchBroken) for (const open of client.watches) open.end(refusal);
   for (const name of deleted) client.put(resources.pods, pod(name, "2030-01-01T00:00:00Z"));
-  const result = watch.isUninstalled();
-  await clock.advance(4_500);
+  const result = watch.isUninstalled(Promise.resolve(isLikely));
+  await clock.advance(2_500);
+  for (const name of deletedLater) client.put(resources.pods, pod(name, "2030-01-01T00:00:00Z"));
+  await clock.advance(2_000);
   watch.stop();
   return result;
 }
@@ -35,6 +43,15 @@ async function isUninstalled({ existing = all, deleted, isWatchBroken = false })
 test("the deletion of all our Pods is an uninstall, whatever else runs in the namespace", async () => {
   expect(await isUninstalled({ existing: [...all, "nginx-1"], deleted: all })).toBe(true);
 });
+
+test.each([true, false])(
+  "the controller's Pods may follow seconds later if the DaemonSet is gone: %p",
+  async (isLikely) => {
+    expect(
+      await isUninstalled({ deleted: ["speaker-1", "speaker-2"], deletedLater: ["controller-1"], isLikely }),
+    ).toBe(isLikely);
+  },
+);
 
 test.each([
   ["one speaker restarts", { deleted: ["speaker-1"] }],

@@ -23,7 +23,7 @@ import { apply, drain, dualStackService, metallb, web } from "./harness/objects.
 import { nodes } from "./harness/plan.ts";
 import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { cluster, step, terminal } from "./harness/shared.ts";
+import { audit, cluster, step, terminal } from "./harness/shared.ts";
 
 const previous = previousRelease;
 const addresses = new Map<string, string>();
@@ -119,7 +119,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
     await terminal({ tree }).run("kubectl apply -f docs/examples/layer2.yaml");
     await untilProblemsAre([]);
 
-    // The new controller meets the old speakers.
+    // The new controller meets the old speakers. It still has the old Role too.
+    await audit.intend(/configmaps\/metallb-addresses: 403 /);
     await cluster.kubectl(
       "apply",
       "-f",

@@ -188,7 +188,8 @@ describe("a tenant", () => {
     }
     expect(await ask("admin", "/api/v1/services.csv")).toContain(foreign.service);
     const { events } = await cluster.console<{ events: { message: string }[] }>("services/shop/taken");
-    expect(events[0]?.message).toContain(foreign.service);
+    // Everybody in a namespace can read its events with kubectl.
+    expect(events[0]?.message).toEndWith("is held by a Service of another namespace");
   });
 
   test("still reads why a Service waits, and the names of its own pools", async () => {

@@ -70,7 +70,10 @@ fuzz("stored configuration", {
   check({ objects, node }) {
     const { config, issues } = parseConfig(stored(objects), inForce);
     expect(parseConfig(stored(objects.toReversed()), inForce).config).toEqual(config);
-    lint(config, { nodes: [{ ...node, labels: {}, internalIPs: ["10.0.0.1"] }], namespaces: ["default"] });
+    lint(config, {
+      nodes: [{ ...node, labels: {}, internalIPs: ["10.0.0.1"] }],
+      namespaces: new Map([["default", {}]]),
+    });
     overridePeers(config.peers, node);
     return issues.length === 0;
   },

@@ -254,8 +254,8 @@ async function keepaliveTimers(port: number): Promise<number> {
 
 function counted(asked: readonly Ask[]): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const { agent, verb, resource, namespace = "", name = "" } of asked) {
-    const key = `${agent} ${verb} ${resource} ${namespace}/${name}`;
+  for (const { agent, verb, resource, namespace = "", name = "", query } of asked) {
+    const key = `${agent} ${verb} ${resource} ${namespace}/${name}${query.get("fieldSelector") ?? ""}`;
     counts.set(key, (counts.get(key) ?? 0) + 1);
   }
   return counts;

@@ -178,6 +178,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
         ...objects.map(({ kind, metadata }) => `${kind.toLowerCase()}s/${metadata.name}`),
         "configurationstates/controller",
         `leases/${leaseName}`,
+        "configmaps/metallb-addresses",
         "configmaps/metallb-history",
         "configmaps/metallb-incidents",
       ];

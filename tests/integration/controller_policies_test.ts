@@ -182,7 +182,7 @@ describe("pool policies on a sandbox API", () => {
       'namespace "default" has used up its quota in pool "small": it holds 1 of at most 1 (metallb.io/quota-per-namespace)',
     );
     await remove("in-quota");
-    expect(await assigned("beyond")).toBe("10.5.0.0");
+    expect(await assigned("beyond")).toBe("10.5.0.1");
   });
 
   test("exclusions: excluded addresses are not counted and never given, and an invalid one rejects the edit", async () => {

@@ -49,14 +49,15 @@ async function serveMore(total: number): Promise<void> {
   requests = [];
 }
 
-test("a new Service costs its status, the pool's status, a ServiceL2Status, two events and a write of the history", async () => {
+test("a new Service costs its status, the pool's status, a ServiceL2Status, two events, and a write of the history and of the record of addresses", async () => {
   await cluster.serve("second");
   await cluster.pass(10);
   expect(besideLease().sort()).toEqual([
     // This controller hears no speaker, so it records an outage. See controller/incidents/recorder_test.ts.
-    // The second read and write are those of the history.
+    // The second read and write are those of the history, and the third write is that of the record of addresses.
     "controller GET configmaps",
     "controller GET configmaps",
+    "controller PATCH configmaps",
     "controller PATCH configmaps",
     "controller PATCH configmaps",
     "controller PATCH ipaddresspools/status",

@@ -58,7 +58,7 @@ rules:
     verbs: [list, watch]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [metallb-safe-mode]
+    resourceNames: [metallb-addresses, metallb-safe-mode]
     verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
