@@ -6,7 +6,7 @@
  *    range up, and then replaces it at once, so no address is ever without a pool. No order achieves that for a pool that takes ranges from
  *    several others. The allocator therefore holds the Services' addresses during this step.
  * 3. The advertisements get their final form.
- * 4. The remaining objects are deleted.
+ * 4. The remaining advertisements and peers are deleted, and then the profiles and communities that they have used.
  *
  * The step follows from the stored objects alone, so another leader can continue it.
  */
@@ -27,10 +27,11 @@ export function nextStep(
   { before, after }: { readonly before: Config; readonly after: Config },
 ): Step {
   const [pools, removedPools] = [changed.filter(isPool), removed.filter(isPool)];
-  if (pools.length + removedPools.length === 0)
-    return changed.length > 0
-      ? { writes: changed, deletions: [] }
-      : { writes: [], deletions: removed.toReversed() };
+  if (pools.length + removedPools.length === 0) {
+    if (changed.length > 0) return { writes: changed, deletions: [] };
+    const users = removed.filter(({ kind }) => kind !== "BFDProfile" && kind !== "Community");
+    return { writes: [], deletions: users.length > 0 ? users : removed };
+  }
   const first = changed.flatMap((entry) => {
     if (isPool(entry)) return [];
     const object = storedObjectOf(entry, resources);

@@ -217,7 +217,7 @@ describe("admission, through the webhook", () => {
       "Community",
       { communities: [{ name: "one", value: "large:1:1:1" }] },
       "spec.communities[0].name",
-      /older Community "names"/,
+      /defined by Community "names"/,
     ],
     [
       "a BFDProfile out of range",

@@ -80,7 +80,9 @@ describe.skipIf(!hasHelm)(`the manual's Helm values${needsHelm}`, () => {
 
   test("an empty layer2Addresses still renders, as Argo CD needs for an existing release", async () => {
     const args = ["template", "metallb", chart, "-f", "-"];
-    expect(await runHelm("helm4", args, "configuration: { layer2Addresses: null }")).toContain("kind: Job");
+    expect(await runHelm("helm4", args, "configuration: { layer2Addresses: null }")).toContain(
+      "name: metallb-values",
+    );
   });
 
   test("the monitors and the rules have the label that kube-prometheus-stack selects", async () => {
@@ -89,12 +91,12 @@ describe.skipIf(!hasHelm)(`the manual's Helm values${needsHelm}`, () => {
     expect(selected.map(({ kind }) => kind).sort()).toEqual(["PodMonitor", "PodMonitor", "PrometheusRule"]);
   });
 
-  test("every Pod, including the Job's, pulls the private registry's image with the pull secret", async () => {
+  test("every Pod pulls the private registry's image with the pull secret", async () => {
     const values = valuesBlocks("docs/installation.md").find(({ imagePullSecrets }) => imagePullSecrets);
     const configuration = { layer2Addresses: variables.ADDRESSES };
     const input = JSON.stringify({ ...values, profile: "recommended", configuration });
     const objects = documents(await runHelm("helm4", ["template", "metallb", chart, "-f", "-"], input));
-    expectPrivateImage(objects, ["DaemonSet", "Deployment", "Job"]);
+    expectPrivateImage(objects, ["DaemonSet", "Deployment"]);
   });
 
   test("each component gets its own extra flags", async () => {

@@ -131,14 +131,14 @@ test("the controller keeps only the events of 32 Services that were looked at, f
   expect(cluster.api.openWatches).toBe(openWatches);
 });
 
-test("an overview makes the controller watch its own Pods, their refusals and the status of the chart, for five minutes", async () => {
+test("an overview makes the controller watch its own Pods and their refusals for five minutes", async () => {
   const { openWatches } = cluster.api;
   for (const _ of [1, 2]) {
     await fetch(`http://127.0.0.1:${consolePort}/api/v1/overview`, {
       headers: { Authorization: "Bearer admin" },
     });
     await cluster.pass(1);
-    expect(cluster.api.openWatches).toBe(openWatches + 3);
+    expect(cluster.api.openWatches).toBe(openWatches + 2);
     await cluster.pass(300);
     expect(cluster.api.openWatches).toBe(openWatches);
   }

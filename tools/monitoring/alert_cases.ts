@@ -58,13 +58,6 @@ export const alertCases: readonly AlertCase[] = [
     quiet: { [`metallb_k8s_client_config_stale_bool{${target}}`]: "0 0 0 0 0 1" },
   },
   {
-    alert: "MetalLBValuesNotApplied",
-    at: "5m",
-    firing: { [`metallb_controller_helm_values_unapplied{${target},reason="refused"}`]: "1x10" },
-    labels: { reason: "refused" },
-    quiet: { [`metallb_controller_helm_values_unapplied{${target},reason="refused"}`]: "_x5 1" },
-  },
-  {
     alert: "MetalLBConfigNotLoaded",
     at: "5m",
     firing: { [`metallb_k8s_client_config_loaded_bool{${target}}`]: "0x10" },
@@ -106,6 +99,13 @@ export const alertCases: readonly AlertCase[] = [
     firing: { [`metallb_bgp_session_up{${peer}}`]: "1 1 0x10" },
     labels: peerLabels,
     quiet: { [`metallb_bgp_session_up{${peer}}`]: "1 1 1 0 1x10" },
+  },
+  {
+    alert: "MetalLBValuesNotApplied",
+    at: "5m",
+    firing: { [`metallb_controller_helm_values_unapplied{${target},reason="refused"}`]: "1x10" },
+    labels: { reason: "refused" },
+    quiet: { [`metallb_controller_helm_values_unapplied{${target},reason="refused"}`]: "_x5 1" },
   },
   {
     alert: "MetalLBServicePending",

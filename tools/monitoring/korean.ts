@@ -27,6 +27,10 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
     summary: `${peer} BGP 세션이 끊겼습니다`,
     description: "명령이 세션의 마지막 오류를 보여 줍니다.",
   },
+  MetalLBValuesNotApplied: {
+    summary: "풀, 광고 설정 또는 피어가 Helm 값과 다릅니다({{ $labels.reason }})",
+    description: "이전 오브젝트가 그대로 적용됩니다. 명령이 해당 오브젝트와 이유를 보여 줍니다.",
+  },
   MetalLBServicePending: {
     summary: "5분 넘게 주소를 기다리는 서비스가 있습니다",
     description: "명령이 해당 서비스와 이유를 보여 줍니다.",

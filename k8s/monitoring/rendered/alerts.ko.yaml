@@ -70,8 +70,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})
-          description: "The previous objects stay in effect. The command names the object and the reason. 먼저 실행할 명령: metallb status --namespace metallb-system"
+          summary: 풀, 광고 설정 또는 피어가 Helm 값과 다릅니다({{ $labels.reason }})
+          description: "이전 오브젝트가 그대로 적용됩니다. 명령이 해당 오브젝트와 이유를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
           runbook_url: docs/ko/problems.md#chart.not-applied
       - alert: MetalLBServicePending
         expr: max(metallb_controller_service_pending_oldest_seconds) > 300
