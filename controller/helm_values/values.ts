@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import {
   type ConfigResources,
+  helmApplied,
   helmMark,
   isOfHelmValues,
   listOfKind,
@@ -8,9 +9,6 @@ import {
 } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { isRecord } from "#core/schema/mod.ts";
-
-/** On each object: the entry that was applied last. It tells a change of the values from an edit by hand, and which fields the values set. */
-export const appliedAnnotation = "chart.metallb.io/applied";
 
 const texts = v.optional(v.record(v.string(), v.unknown()), {});
 const entrySchema = v.object({
@@ -92,13 +90,13 @@ export function storedObjectOf(
 }
 
 export function isApplied(entry: Entry, object: Resource): boolean {
-  return object.metadata.annotations?.[appliedAnnotation] === appliedText(entry);
+  return object.metadata.annotations?.[helmApplied] === appliedText(entry);
 }
 
 /** The entry as it is written to the API server. */
 export function marked(entry: Entry): Entry {
   const { name, annotations } = entry.metadata;
-  const marks = { [helmMark]: name, [appliedAnnotation]: appliedText(entry) };
+  const marks = { [helmMark]: name, [helmApplied]: appliedText(entry) };
   return { ...entry, metadata: { ...entry.metadata, annotations: { ...annotations, ...marks } } };
 }
 
@@ -112,7 +110,7 @@ export function objectAfter(entry: Entry, object: Resource | undefined): object 
 
 /** The fields that the values had set when they were applied last. */
 export function appliedFields(object: Resource | undefined): Fields | undefined {
-  const text = object?.metadata.annotations?.[appliedAnnotation];
+  const text = object?.metadata.annotations?.[helmApplied];
   const { success, output } = v.safeParse(
     v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.unknown())),
     text,

@@ -10,6 +10,8 @@ export const helmFieldManager = "metallb-chart";
  * Helm's usual labels cannot do this: a parent chart's objects have them too, and Argo CD prunes by them.
  */
 export const helmMark = "chart.metallb.io/name";
+/** On each such object: the entry that was applied last. It tells a change of the values from an edit by hand, and which fields the values set. */
+export const helmApplied = "chart.metallb.io/applied";
 
 /** The key of each kind in the value `configuration`. */
 const keys: Readonly<Record<string, string>> = {

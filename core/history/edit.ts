@@ -1,5 +1,5 @@
 import { isDraining } from "#core/cluster/mod.ts";
-import { type Annotated, annotationsOfKind, serviceAnnotations } from "#core/config/mod.ts";
+import { type Annotated, annotationsOfKind, helmApplied, serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
@@ -81,7 +81,7 @@ function isConfiguration(kind: string, name: string): boolean {
   const own = annotationsOfKind.get(kind)?.find((one) => one.name === name || one.formerName === name);
   if (own)
     return !own.isState && own !== serviceAnnotations.announcedAgain && own !== serviceAnnotations.probe;
-  return name !== lastApplied && !["Service", "Node", "BGPPeer"].includes(kind);
+  return name !== lastApplied && name !== helmApplied && !["Service", "Node", "BGPPeer"].includes(kind);
 }
 
 /** As in a merge patch, a list is one value. */
