@@ -51,7 +51,7 @@ export interface ClusterReading {
   refused: string[];
   /** The Lease shows that no controller is running. */
   isControllerDown: boolean;
-  /** The controller and the speakers have run here, and none of their Pods is left. */
+  /** There is no sign of a controller or a speaker. */
   isUninstalled: boolean;
   /** Nodes of whose speakers only status objects are known: these may be out of date, and show no conflict. */
   unreported: string[];
@@ -192,11 +192,10 @@ function loadSpeakers({ loop }: Context, speakerObjects: SpeakerObjects): Loaded
   const { controllers, refusals } = loop.state.latest("ownPods") ?? {};
   const hasNoPod =
     controllers?.length === 0 && refusals?.length === 0 && loop.state.speakers.all().length === 0;
-  // A controller that has lost its permissions cannot give up its Lease.
-  const hadSpeakers = Object.keys(published?.speakers ?? {}).length > 0;
   return {
     isControllerDown,
-    isUninstalled: hasNoPod && (isControllerDown || hadSpeakers),
+    // Each part writes a ConfigurationState, also if it runs outside the cluster. Kubernetes deletes it with the workload.
+    isUninstalled: hasNoPod && configurationStates.length === 0,
     publishError,
     hasMoreProofs: published?.hasMoreProofs ?? false,
     unreported: [...unreported].sort(),
