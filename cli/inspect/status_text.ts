@@ -39,7 +39,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
   const { translate } = words;
   const { state, connection, refused, rejectedBySpeakers } = reading;
   // An uninstallation leaves the configuration and the Services' addresses, which would look like a cluster in trouble.
-  if (reading.isUninstalled && refused.length === 0) {
+  if (reading.isUninstalled) {
     const text = translate("uninstalled", { namespace: connection.namespace, command: commandName() });
     return { text, needsAttention: true };
   }

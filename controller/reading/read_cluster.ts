@@ -102,6 +102,7 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
       connection,
       state,
       hasOldConfig: caches.pools.size === 0 && (await hasConfigMap(connection)),
+      isUninstalled: state.speakers.all().length === 0 && (await hasNoPart(connection)),
       refused: [...refused],
       outOfDate: reports.flatMap(({ node, cachedSince }) => (cachedSince === undefined ? [] : node)).sort(),
       otherClasses: [...classes].filter((name) => name !== loadBalancerClass).sort(),
@@ -117,12 +118,7 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
 
 type Loaded = Pick<
   ClusterReading,
-  | "isControllerDown"
-  | "isUninstalled"
-  | "unreported"
-  | "publishError"
-  | "rejectedBySpeakers"
-  | "hasMoreProofs"
+  "isControllerDown" | "unreported" | "publishError" | "rejectedBySpeakers" | "hasMoreProofs"
 >;
 
 /** Fills the state with the controller's own code. The speakers cannot be reached from here, so their status objects are used. */
@@ -189,13 +185,8 @@ function loadSpeakers({ loop }: Context, speakerObjects: SpeakerObjects): Loaded
   loop.send({ type: "podLosses", services: published?.podLosses ?? [] });
   loop.send({ type: "knownFailures", failures: published?.knownFailures ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
-  const { controllers, refusals } = loop.state.latest("ownPods") ?? {};
-  const hasNoPod =
-    controllers?.length === 0 && refusals?.length === 0 && loop.state.speakers.all().length === 0;
   return {
     isControllerDown,
-    // Each part writes a ConfigurationState, also if it runs outside the cluster. Kubernetes deletes it with the workload.
-    isUninstalled: hasNoPod && configurationStates.length === 0,
     publishError,
     hasMoreProofs: published?.hasMoreProofs ?? false,
     unreported: [...unreported].sort(),
@@ -240,6 +231,17 @@ async function readLeader(
   const pod = !lease && published && (await get(resources.pods, published.by));
   const isRunning = lease ? podOf(lease.holder) === published?.by : pod && podView(pod).ready;
   return { published: isRunning ? published : undefined, isControllerDown: false };
+}
+
+/** A part that runs outside the cluster has only its ConfigurationState. What cannot be listed may exist. */
+async function hasNoPart({ client, namespace }: Connection): Promise<boolean> {
+  const isEmpty = (kind: ResourceType): Promise<boolean> =>
+    client.list(kind, { namespace, mayLackPermission: true }).then(
+      ({ items }) => items.length === 0,
+      () => false,
+    );
+  const kinds = [resources.daemonSets, resources.deployments, resources.configurationStates];
+  return (await Promise.all(kinds.map(isEmpty))).every(Boolean);
 }
 
 async function hasConfigMap({ client, namespace }: Connection): Promise<boolean> {

@@ -294,7 +294,7 @@ describe("the administrator's verbs", () => {
       "metallb: Cannot reach the API server https://127.0.0.1:1: ECONNREFUSED",
     ]);
     const other = await metallb(["status", "--namespace", "nothing-here"]);
-    expect(other.stdout).toContain("Speakers: none. No node announces anything.");
+    expect(other.stdout).toStartWith("MetalLB is not installed in namespace nothing-here");
   });
 
   test("speakers with the labels of MetalLB's chart are found, too", async () => {

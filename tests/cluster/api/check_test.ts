@@ -68,6 +68,14 @@ describe.skipIf(lacking !== undefined)(`the command line${lacking ? ` (needs ${l
     );
     onTestFinished(() => plane.kubectl("delete", "service", "shop", "--ignore-not-found"));
     for (const manifest of manifests) await plane.apply(manifest);
+    // Without a sign of a controller, `status` says only that nothing is installed.
+    await plane.apply(
+      JSON.stringify({
+        apiVersion: "metallb.io/v1beta1",
+        kind: "ConfigurationState",
+        metadata: { name: "controller", namespace },
+      }),
+    );
     const old = JSON.stringify({
       "address-pools": [{ name: text, protocol: text, addresses: [text], [text]: 1 }],
     });
