@@ -169,8 +169,10 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
     const routed = "203.0.113.10";
     const variables = { ROUTER: addressesOf("router").ipv4, ADDRESSES: `${routed}-203.0.113.20` };
     const inUse = await terminal({ variables }).tryRun(asUpgrade(step("Over BGP")));
-    expect(inUse.stderr).toContain("first-pool is not in the values any more");
-    expect(await terminal().run("helm history metallb -n metallb-system")).not.toContain("failed");
+    expect(inUse.stderr).toContain(`Service default/metallb-demo would lose ${announced}`);
+    expect(await cluster.kubectl("get", "ipaddresspools", "-A", "-o=name")).toBe(
+      "ipaddresspool.metallb.io/first-pool\n",
+    );
 
     await startDocumentedRouter();
     await admin.run(`ROUTER=${variables.ROUTER} ADDRESSES=203.0.113.30-203.0.113.40\n${step("Add BGP")}`);
