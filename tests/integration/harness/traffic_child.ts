@@ -41,6 +41,8 @@ async function carryOut(command: TrafficCommand): Promise<string> {
         localPort: command.localPort ?? unusedPort(),
       }).on("error", () => {});
     tcp.set(flow, socket);
+    // A late acknowledgement of the last answer may already have brought the reset.
+    if (socket.destroyed) return "cut";
     socket.write("?");
     return new Promise((resolve) => {
       const cut = () => resolve("cut");
