@@ -20,7 +20,7 @@ const shownMax = 10;
 export interface Judgement {
   /** Why the change must not be made. */
   readonly refusal?: string;
-  /** It is set if the change is valid. */
+  /** The predicted effects on Services. There is no prediction for an invalid change. */
   readonly prediction?: Prediction;
 }
 

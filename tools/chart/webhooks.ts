@@ -8,7 +8,10 @@ const annotations = `  {{- if include "metallb.usesCertManager" . }}
     ${caInjection}
   {{- end }}`;
 
-/** It must never block the upgrade that repairs a controller, so it ignores `validationFailurePolicy`. The controller checks the values again. */
+/**
+ * The webhook for the Helm values always has the failure policy Ignore, so that it cannot block an upgrade that repairs a broken controller.
+ * The controller validates the values again before it applies them.
+ */
 const valuesWebhook = `  {{- if kindIs "map" .Values.configuration }}
   - name: valuesvalidationwebhook.metallb.io
     admissionReviewVersions: [v1]
