@@ -13,7 +13,7 @@ export class CallingPod {
   readonly #node: NodeName;
   readonly #services: readonly InnerService[];
   #callers: Awaited<ReturnType<typeof callersOf>> | undefined;
-  /** It is remembered while it calls, because a round may have no API server to ask. */
+  /** The calling Pod. The field keeps it for the whole round, because the API server may be down when the test needs it. */
   #pod: Pod | undefined;
   /** The requests that had failed before the last pause, for each Service. */
   #lostEarlier: number[][] = [];
