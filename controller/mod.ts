@@ -3,7 +3,7 @@
  * its only store: it keeps nothing that it cannot read back from there.
  */
 export { type RunningController, runController } from "./controller.ts";
-export { historyFormat, readHistory } from "./history/mod.ts";
+export { olderFormat, readHistory, recentFormat } from "./history/mod.ts";
 export { incidentsFormat, readIncidents } from "./incidents/mod.ts";
 export type { ControllerOptions } from "./options.ts";
 export { connectToInstallation, type InstallationOptions } from "./reading/installation.ts";

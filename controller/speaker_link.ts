@@ -4,7 +4,7 @@
  */
 import { connect } from "node:net";
 import type { SpeakerRefusal, SpeakerState } from "#core/cluster/mod.ts";
-import { packedEntry, RecentHistory, ReportTimes } from "#core/cluster/mod.ts";
+import { packedEntry, ReportTimes, recordedWithinMs, withRecentHistory } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import {
   backoffMs,
@@ -104,7 +104,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
   const { clock, signal, answered, silent } = options;
   let received: ReceivedState | undefined;
   const times = new ReportTimes();
-  const history = new RecentHistory();
+  let wholeAt = clock.steady();
   let failures = 0;
   let holdMs = 0;
   let doubt = options.doubt();
@@ -112,17 +112,19 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     const waitSeconds = !received || doubt.aborted ? 0 : options.waitSeconds();
     if (waitSeconds === 0) doubt = options.doubt();
     const until = waitSeconds === 0 ? [signal] : [signal, doubt];
-    const askedAt = clock.now();
+    const askedAt = clock.steady();
     let next: ReceivedState;
     let changed: SpeakerState | undefined;
     // Only a failed request or an unreadable answer is retried. An exception in what follows is a bug of the controller.
     try {
       next = await poll(options, received, { waitSeconds, holdMs, failures }, until);
-      if (next !== received)
-        next = { ...next, state: history.trim(next.state, next.isWhole, clock.steady()) };
+      // A whole state may have old entries that are new to this controller.
+      if (next !== received && next.isWhole) wholeAt = askedAt;
+      if (next !== received && askedAt - wholeAt > recordedWithinMs)
+        next = { ...next, state: withRecentHistory(next.state) };
       // A smaller version means that the speaker restarted.
       if (next.state.version !== received?.state.version)
-        changed = times.convert(next.state, askedAt, clock.now());
+        changed = times.convert(next.state, clock.now() - (clock.steady() - askedAt), clock.now());
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;

@@ -59,8 +59,12 @@ export class RecordFormat<Schema extends v.GenericSchema> {
     };
   }
 
-  /** Writes by server-side apply, because RBAC can then limit "create" to one name. */
-  async write(client: KubeClient, namespace: string, { text, resourceVersion }: Stored): Promise<void> {
+  /** Writes by server-side apply, because RBAC can then limit "create" to one name. Returns the new resourceVersion. */
+  async write(
+    client: KubeClient,
+    namespace: string,
+    { text, resourceVersion }: Stored,
+  ): Promise<string | undefined> {
     const target = { name: this.configMap, namespace };
     const object = {
       apiVersion: "v1",
@@ -69,7 +73,9 @@ export class RecordFormat<Schema extends v.GenericSchema> {
       binaryData: { [this.#key]: text },
     };
     const fieldManager = `${this.configMap}-${this.version}`;
-    await client.patch(resources.configMaps, target, "apply", object, { fieldManager, force: true });
+    const options = { fieldManager, force: true };
+    return (await client.patch(resources.configMaps, target, "apply", object, options)).metadata
+      .resourceVersion;
   }
 }
 

@@ -27,10 +27,17 @@ export interface InformerOptions<T> extends ListOptions {
   startsWithoutPermission?: boolean;
 }
 
+/** What an informer knows about the write that has changed an object. */
+export interface SeenWrite {
+  /** The object's resourceVersion as it was last seen before the write, and as it is now. */
+  readonly versions: readonly [former: string | undefined, current: string | undefined];
+  /** Those of the watch event, if there was one. */
+  readonly managedFields: unknown;
+}
+
 /** Called by an informer; `before` is undefined for a new object, and `key` is that of {@link Informer.get}. */
 export interface InformerHandler<T> {
-  /** `managedFields`: those of the watch event, if there was one. */
-  changed(after: T, before: T | undefined, key: string, managedFields?: unknown): void;
+  changed(after: T, before: T | undefined, key: string, write?: SeenWrite): void;
   removed(before: T): void;
 }
 
@@ -245,12 +252,13 @@ class Store<T> implements ReflectorSink {
     const entry = before ?? { key: this.#hasServices ? sharedKey(key) : key, uid, resourceVersion, value };
     if (!before) this.#entries.set(entry.key, entry);
     const previous = before?.value;
+    const write: SeenWrite = { versions: [before?.resourceVersion, resourceVersion], managedFields };
     entry.resourceVersion = resourceVersion;
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
     if (before && Bun.deepEquals(previous, value)) return;
     entry.value = value;
     for (const handler of this.#handlers)
-      this.#call(() => handler.changed(value, previous, entry.key, managedFields));
+      this.#call(() => handler.changed(value, previous, entry.key, write));
   }
 
   deleted(object: KubeObject): void {

@@ -38,7 +38,7 @@ export { EndpointIndex } from "./endpoint_index.ts";
 export { EventRecorder, type EventSubject } from "./events.ts";
 export { guardedInformer } from "./guarded_informer.ts";
 export { ConnectionPool } from "./http.ts";
-export { createInformer, type Informer } from "./informer.ts";
+export { createInformer, type Informer, type SeenWrite } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
 export * from "./lease/mod.ts";
 export type { Logger } from "./logger.ts";

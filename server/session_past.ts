@@ -72,7 +72,9 @@ function silentPeriods(changes: readonly HistoryRow[], { from, to }: Span): Span
     kind === "speaker-back" ? [{ from: Math.max(from, startedAt), to: at }] : [],
   );
   const last = changes.at(-1);
-  return last?.kind === "speaker-silent" ? [...spans, { from: last.at, to }] : spans;
+  return last?.kind === "speaker-silent"
+    ? [...spans, { from: last.at, to: last.at + (last.tookMs ?? to - last.at) }]
+    : spans;
 }
 
 /** While the speaker does not answer, its sessions' state is unknown. */

@@ -3,7 +3,7 @@ import type {
   V1CustomResourceDefinitionSpec,
   V1ServiceStatus,
 } from "@kubernetes/client-node";
-import { historyFormat, incidentsFormat } from "#controller/mod.ts";
+import { incidentsFormat, olderFormat, recentFormat } from "#controller/mod.ts";
 import { safeModeName } from "#core/cluster/mod.ts";
 import { addressRecord, poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import type { Json } from "#k8s/mod.ts";
@@ -62,7 +62,8 @@ export async function findLeftovers(client: KubeClient, namespace: string): Prom
     ...(await named(resources.leases, "metallb-controller")),
     ...(await named(resources.configMaps, addressRecord.configMap)),
     ...(await named(resources.configMaps, incidentsFormat.configMap)),
-    ...(await named(resources.configMaps, historyFormat.configMap)),
+    ...(await named(resources.configMaps, recentFormat.configMap)),
+    ...(await named(resources.configMaps, olderFormat.configMap)),
     ...(await named(resources.configMaps, safeModeName)),
   ];
 }

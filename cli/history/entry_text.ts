@@ -1,6 +1,6 @@
 /** One entry of the history as the cells of a row. */
-import { fieldLines } from "#core/history/mod.ts";
-import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
+import { type Edit, fieldLines } from "#core/history/mod.ts";
+import { type HistoryRow, type HistorySubject, kindsIn } from "#core/report/mod.ts";
 import { utcText, type Words } from "#server/mod.ts";
 
 const namedMax = 3;
@@ -19,7 +19,7 @@ function aboutText({ subjects, count }: HistoryRow, { t }: Words, asked: History
     subjects.flatMap(({ is, name }) => (is === kind ? name : []));
   if (count <= 1) {
     const names = (["service", "address", "object", "peer"] as const).flatMap(namesOf);
-    return (names.length > 0 ? names : namesOf("node")).slice(0, namedMax).join(" ");
+    return (names.length > 0 ? names : namesOf("node")).slice(0, namedMax).join(" ") || "-";
   }
   const all = namesOf("service").length > 0 ? namesOf("service") : namesOf("address");
   const named = asked && asked.is !== "node" ? [asked.name] : all.slice(0, namedMax);
@@ -27,7 +27,9 @@ function aboutText({ subjects, count }: HistoryRow, { t }: Words, asked: History
   return [...named, ...more].join(" ");
 }
 
-function nodesText({ from, to }: HistoryRow): string {
+function nodesText({ from, to, protocol }: HistoryRow): string {
+  // Each node has a route of its own.
+  if (protocol === "bgp" && to === undefined) return from ?? "-";
   if (from === undefined || from === to?.join()) return to?.join(",") ?? "-";
   return `${from} → ${to?.join(",") ?? "-"}`;
 }
@@ -38,18 +40,24 @@ function whyText(
   isWide: boolean,
 ): string {
   const { t } = words;
-  const isOutage = kind === "down" || kind === "partly-down";
-  const fields = kind === "created" || kind === "deleted" ? [] : (edit?.fields.map(fieldLines) ?? []);
+  const isSpan = kindsIn("outages").includes(kind) || kind === "speaker-silent";
+  const fields = kind === "created" || kind === "deleted" ? [] : (edit?.fields ?? []);
   return [
     why && (isWide ? words.reason(why) : words.headline(why)),
     text,
-    ...fields
-      .slice(0, isWide ? undefined : fieldsMax)
-      .map(({ name, removed, added }) => `${name}: ${removed.join(",") || "-"} → ${added.join(",") || "-"}`),
+    ...fields.slice(0, isWide ? undefined : fieldsMax).map(fieldText),
     user !== undefined && t("history.by", { user }),
     manager !== undefined && t("history.with", { manager }),
-    isOutage && tookMs !== undefined && t("history.lasted", { length: words.elapsed(tookMs) }),
+    isSpan && tookMs !== undefined && t("history.lasted", { length: words.elapsed(tookMs) }),
   ]
     .filter(Boolean)
     .join("; ");
+}
+
+/** Of a list that keeps some items, only the added and the removed ones are shown, each with its sign. */
+function fieldText(field: Edit["fields"][number]): string {
+  const { name, removed, added } = fieldLines(field);
+  const keepsItems = Array.isArray(field.before) && field.before.length > removed.length;
+  const signed = [...removed.map((item) => `-${item}`), ...added.map((item) => `+${item}`)];
+  return `${name}: ${keepsItems ? signed.join(" ") : `${removed.join(",") || "-"} → ${added.join(",") || "-"}`}`;
 }

@@ -24,7 +24,7 @@ export async function printHistory(
   const words = wordingFor(process.env);
   const connection = await connectToInstallation({ ...flags, version });
   const since = flags.since && (await connection.serverClock()).now() - flags.since;
-  let history = await readHistory(connection);
+  let history = await readHistory(connection, console.error);
   const subjects = text === undefined ? undefined : await subjectsNamed(text, history, connection);
   if (subjects?.length === 0) throw new Error(words.translate("noSubject", { subject: text ?? "" }));
   const printer = new RowPrinter(flags.headers ? entryHeadings : undefined);

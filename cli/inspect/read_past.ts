@@ -39,7 +39,12 @@ export async function readPast(
     : service
       ? Infinity
       : undefined;
-  const query = { service, since: now - sinceMs, createdAt };
+  // A wrong clock may have put the creation into the future.
+  const query = {
+    service,
+    since: now - sinceMs,
+    createdAt: object && Number(createdAt) > now ? 0 : createdAt,
+  };
   const found = incidentsOf(record, query);
   // Only the advice needs the present, so the right to read the record is enough.
   const options = { ...installation, namespace: connection.namespace, loadBalancerClass: "", limitMs: 5_000 };

@@ -2,6 +2,7 @@ import type { ClusterState, Move } from "#core/cluster/mod.ts";
 import { computedFor, isSafeMode } from "#core/cluster/mod.ts";
 import {
   availabilityOf,
+  createdAtOf,
   incidentsOf,
   upSharesOf,
   wasIsolated,
@@ -31,12 +32,12 @@ export function consolePort(context: ControllerContext): ConsolePort {
     fullAt: features.call("history", (history) => history.fullAt(pool.name)),
   });
   // The new node reports a failover, with its duration. The previous node reports a handover.
-  const isFact = ({ from, to, at, tookMs }: Move): boolean =>
+  const isFact = (move: Move): boolean =>
     !wasIsolated(
       incidentRecord(context),
-      state.speakers.announcers.stateOf((tookMs === undefined ? from : to) ?? ""),
-      at,
-      from,
+      state,
+      (move.tookMs === undefined ? move.from : move.to) ?? "",
+      move,
     );
   return {
     now: () => clock.now(),
@@ -129,5 +130,5 @@ function withCreation<Query extends report.PastQuery>(state: ClusterState, query
   const { service = "", namespaces } = query;
   const view = state.services.get(service)?.status && state.allocations.view(service);
   const isShown = view && (namespaces?.includes(view.namespace) ?? true);
-  return isShown ? { ...query, createdAt: view.creationTimestampMs } : query;
+  return isShown ? { ...query, createdAt: createdAtOf(state, service) } : query;
 }

@@ -1,101 +1,89 @@
 /*
- * Finds in the history what followed an edit of the configuration: the outages that it may have caused, and later edits of the
- * same fields. The console shows them next to the edit.
+ * Links an edit with the outages that it has caused. A cause is proved or left out: when the edit arrives, the controller predicts its
+ * effects as a preview does, and an outage counts only if that prediction has named its Service or its session.
  */
-import type { Database } from "bun:sqlite";
-import { type Edit, isOverlapping } from "#core/history/mod.ts";
-import { type HistoryRow, kindsIn } from "#core/report/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
+import type { Edit } from "#core/history/mod.ts";
+import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
+import { type HistoryRow, Prediction } from "#core/report/mod.ts";
+import { type Entry, namesOf } from "./entry.ts";
 
 /** An outage can follow an edit within this time, which is longer than the usual BGP hold time of 90 s. */
-const followMs = 120_000;
-/** If any object of a kind can be the cause, as with a deleted advertisement, the outage must follow within this time. */
-const atOnceMs = 5_000;
-/** A speaker may act on a change before the controller has seen it. */
-const earlyMs = 250;
-/** The objects of one `kubectl apply` share what follows them. */
-const togetherMs = 1_000;
-const laterMax = 50;
+export const followMs = 120_000;
+/** The start of an outage is an estimate, and a speaker may act on a change before the controller has seen it. */
+export const earlyMs = 5_000;
 const subjectsMax = 4;
 
-const editKinds = [...kindsIn("configuration"), ...kindsIn("actions")].map((kind) => `'${kind}'`).join();
+/** The terms in an entry's field `affects`. */
+export const effect = {
+  /** The Service loses an address or its announcement. */
+  service: (service: string): string => `service ${service}`,
+  /** The Service's selector or ports fit no Pod. */
+  pods: (service: string): string => `pods ${service}`,
+  session: (session: string): string => `peer ${session}`,
+};
 
-/** The search term under which an entry is stored if this `Kind/name` may have caused it. */
-export function causeText(object: string): string {
-  return `cause:${object}`.toLowerCase();
+/** Call it before the state has the written object. It stops comparing Services when `hasTime` returns false. */
+export function effectsOfConfiguration(
+  state: ClusterState,
+  written: Parameters<typeof configurationAfter>[2],
+  hasTime: () => boolean,
+): string[] {
+  if (!state.configuration || !hasTime()) return [];
+  const configuration = configurationAfter(state.configuration, [...state.nodes.values()], written);
+  const prediction = new Prediction(state, state.after({ type: "configuration", configuration }));
+  while (hasTime() && prediction.step());
+  const { unreachable, addresses, announcers, sessions } = prediction.effects(Infinity);
+  const losing = addresses.filter(({ before, after }) => before.some((address) => !after.includes(address)));
+  const unannounced = announcers.filter(({ after }) => after.length === 0);
+  return [
+    ...new Set([...unreachable, ...losing, ...unannounced].map(({ service }) => effect.service(service))),
+    ...sessions.flatMap(({ peer, nodes, before }) =>
+      before === "up" ? nodes.map((node) => effect.session(`${node}/${peer}`)) : [],
+    ),
+  ];
 }
 
-/** The search term of every edit that was recorded by 0.5.0 or later. Earlier releases recorded no causes. */
-export const knowsCauses = "cause:";
-
-/** A condition on entries, and the time of the edit that ends the search. */
-interface Search {
-  readonly where: string;
-  readonly values: readonly (string | number)[];
-  readonly next: WallMs | null;
+/** Call it when the state has the edited Service. The allocator's decision is then what a preview would have predicted. */
+export function effectsOfService(state: ClusterState, view: ServiceView, edit: Edit): string[] {
+  const service = serviceKey(view);
+  const { addresses = view.ingress } = state.allocations.decision(service) ?? {};
+  const selectsOtherwise = edit.fields.some(({ path }) => path[1] === "selector" || path[1] === "ports");
+  return [
+    ...(view.ingress.every((address) => addresses.includes(address)) ? [] : [effect.service(service)]),
+    ...(selectsOtherwise ? [effect.pods(service)] : []),
+  ];
 }
 
-/** Selects the entries that have the edited object among their causes, up to its next edit. */
-function byCause(database: Database, at: WallMs, subject: string, { object }: Edit): Search {
-  const { next } = database
-    .query(
-      `SELECT min(at) AS next FROM subject JOIN entry ON id = entry WHERE name = ? AND at > ? AND at < ? AND kind IN (${editKinds})`,
-    )
-    .get(subject, at, at + followMs) as Pick<Search, "next">;
-  const name = object.namespace === undefined ? object.name : `${object.namespace}/${object.name}`;
-  const where = "EXISTS (SELECT 1 FROM subject WHERE entry = id AND (name = ? OR name = ? AND at < ?))";
-  return {
-    where,
-    values: [causeText(`${object.kind}/${name}`), causeText(`${object.kind}/`), at + atOnceMs],
-    next,
-  };
+/** Summarises by kind those of the following entries that the edit's prediction has named. */
+export function outagesAmong(following: readonly Entry[], affects: readonly string[]): HistoryRow["outages"] {
+  const predicted = new Set(affects);
+  const caused = following.flatMap((entry) =>
+    effectsIn(entry).flatMap((term) =>
+      predicted.has(term) ? { entry, name: term.slice(term.indexOf(" ") + 1) } : [],
+    ),
+  );
+  const outages = Array.from(
+    Map.groupBy(caused, ({ entry }) => entry.kind),
+    ([kind, all]) => {
+      const { at, why, text } = (all[0] as { entry: Entry }).entry;
+      const names = [...new Set(all.map(({ name }) => name))];
+      const is = kind === "session-down" ? ("peer" as const) : ("service" as const);
+      return {
+        kind,
+        at,
+        count: names.length,
+        subjects: names.slice(0, subjectsMax).map((name) => ({ is, name })),
+        why,
+        text,
+      };
+    },
+  );
+  return outages.length > 0 ? outages : undefined;
 }
 
-/** Selects all outages up to the next edit of any object. A deleted Service is no outage. */
-function byTime(database: Database, at: WallMs): Search {
-  const { next } = database
-    .query(`SELECT min(at) AS next FROM entry WHERE at > ? AND at < ? AND kind IN (${editKinds})`)
-    .get(at + togetherMs, at + followMs) as Pick<Search, "next">;
-  const where = `kind IN ('lost', 'conflict', 'session-down')
-    OR kind = 'released' AND body -> 'why' IS NOT NULL
-    OR kind = 'withdrawn' AND EXISTS (SELECT 1 FROM subject WHERE entry = id AND name GLOB 'service:*')`;
-  return { where, values: [], next };
-}
-
-/** The outages within two minutes after the edit that it may have caused, summarised by kind. */
-export function outagesAfter(
-  database: Database,
-  id: number,
-  at: WallMs,
-  subject: string,
-  edit: Edit,
-): HistoryRow["outages"] {
-  const hasCauses = database.query("SELECT 1 FROM subject WHERE name = ? AND entry = ?").get(knowsCauses, id);
-  const { where, values, next } = hasCauses ? byCause(database, at, subject, edit) : byTime(database, at);
-  const found = database
-    .query(
-      `SELECT body, min(at) AS first, sum(body ->> 'count') AS count FROM entry
-       WHERE at >= ? AND at < ? AND (${where}) GROUP BY kind ORDER BY first`,
-    )
-    .all(at - earlyMs, (next ?? at + followMs) - earlyMs, ...values) as { body: string; count: number }[];
-  if (found.length === 0) return undefined;
-  return found.map(({ body, count }) => {
-    const { kind, at, subjects, why, text } = JSON.parse(body) as HistoryRow;
-    const shown = subjects.filter(({ is }) => is === "service" || is === "peer").slice(0, subjectsMax);
-    return { kind, at, count, subjects: shown, why, text };
-  });
-}
-
-/** Whether a later entry about the same subject changed one of the same fields. */
-export function isChangedAgain(database: Database, id: number, subject: string, edit: Edit): boolean {
-  const later = database
-    .query(
-      `SELECT body FROM subject JOIN entry ON id = entry
-       WHERE name = ? AND entry > ? AND kind IN (${editKinds}) LIMIT ${laterMax}`,
-    )
-    .all(subject, id) as { body: string }[];
-  return later.some(({ body }) => {
-    const other = (JSON.parse(body) as HistoryRow).edit;
-    return other !== undefined && isOverlapping(edit, other);
-  });
+function effectsIn(entry: Entry): readonly string[] {
+  if (entry.kind === "session-down") return namesOf(entry, "peer").map(effect.session);
+  if (entry.kind === "released") return namesOf(entry, "service").map(effect.service);
+  return entry.affects ?? [];
 }

@@ -10,6 +10,8 @@ export interface UseSample {
 const hourMs = 3_600_000;
 /** A trend over less time than this is meaningless. */
 const spanMinMs = 12 * hourMs;
+/** A forecast uses the samples of this period. */
+const recentMs = 14 * 24 * hourMs;
 /** A linear forecast is useless beyond this time. */
 const aheadMaxMs = 365 * 24 * hourMs;
 
@@ -17,7 +19,8 @@ const aheadMaxMs = 365 * 24 * hourMs;
  * When a pool of this size will be full if its use continues as in the samples (a straight line by least squares). The result is
  * undefined if the use does not grow, or if there is too little data.
  */
-export function fullAt(samples: readonly UseSample[], total: number, now: WallMs): WallMs | undefined {
+export function fullAt(all: readonly UseSample[], total: number, now: WallMs): WallMs | undefined {
+  const samples = all.filter(({ at }) => now - recentMs <= at && at <= now);
   const [first] = samples;
   const last = samples.at(-1);
   if (!first || !last || last.at - first.at < spanMinMs || last.used >= total) return undefined;

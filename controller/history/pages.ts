@@ -1,95 +1,82 @@
-/** Reads one page of the history entries that match an SQL condition, the newest first. */
-
+/** Finds one page of the history's entries that match a query, the newest first. */
 import type { Database } from "bun:sqlite";
-import type { HistoryQuery, HistoryRow } from "#core/report/mod.ts";
+import { type HistoryQuery, type HistorySubject, kindsIn } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
-interface Condition {
-  readonly where: string;
-  readonly values: readonly (string | number)[];
-}
+export const newestFirst = "ORDER BY era DESC, at DESC, id DESC";
+export const hasSubject = "id IN (SELECT entry FROM subject WHERE name = ?)";
+/** No group is longer than this. */
+const groupMaxMs = 60_000;
 
-interface Entry {
-  readonly id: number;
-  readonly body: string;
-}
-
-interface Group {
-  readonly count: number;
-  readonly startedAt: WallMs;
-}
-
+/** One row of a page: the ids of its entries, the newest first, and the time of the oldest. */
 interface Found {
-  readonly total: number;
-  /** The rows of the page, each with its latest entries. */
-  readonly found: readonly (Partial<Group> & { readonly entries: readonly Entry[] })[];
+  readonly ids: number[];
+  startedAt: WallMs;
 }
 
-type Paging = Pick<HistoryQuery, "page" | "pageSize">;
+export function pageOf(database: Database, query: HistoryQuery): { total: number; found: Found[] } {
+  const { page, pageSize, isGrouped } = query;
+  const { where, values } = conditionOf(query);
+  const row = isGrouped ? "coalesce(alike, id)" : "id";
+  const { total } = database
+    .query(`SELECT count(${isGrouped ? `DISTINCT ${row}` : "*"}) AS total FROM entry WHERE ${where}`)
+    .get(...values) as { total: number };
+  using newest = database.prepare<{ id: number; at: WallMs; row: string | number }, (string | number)[]>(
+    `SELECT id, at, ${row} AS row FROM entry WHERE ${where} ${newestFirst}`,
+  );
+  const rows = new Map<string | number, Found>();
+  let endsAt = -Infinity;
+  for (const { id, at, row } of newest.iterate(...values)) {
+    if (at < endsAt) break;
+    if (rows.size < page * pageSize) rows.getOrInsert(row, { ids: [], startedAt: at });
+    // The groups of the page may reach back beyond its last row.
+    else if (endsAt === -Infinity) endsAt = isGrouped ? at - groupMaxMs : Infinity;
+    const found = rows.get(row);
+    found?.ids.push(id);
+    if (found) found.startedAt = at;
+  }
+  return { total, found: [...rows.values()].slice((page - 1) * pageSize) };
+}
 
-const groupMs = 60_000;
-const membersMax = 10;
-const isAllocation = "kind IN ('allocated', 'released')";
-
-/** Reads a page with one row for each entry. */
-export function plainPage(
-  database: Database,
-  { where, values }: Condition,
-  { page, pageSize }: Paging,
-): Found {
-  const entries = database
-    .query(`SELECT id, body FROM entry WHERE ${where} ORDER BY at DESC, id DESC LIMIT ? OFFSET ?`)
-    .all(...values, pageSize, (page - 1) * pageSize) as Entry[];
-  const { total } = database.query(`SELECT count(*) AS total FROM entry WHERE ${where}`).get(...values) as {
-    total: number;
+function conditionOf(query: HistoryQuery): { where: string; values: (string | number)[] } {
+  const { search, group, subject, node, namespaces, since, until } = query;
+  const [conditions, values]: [string[], (string | number)[]] = [[], []];
+  const demand = (condition: string, ...parameters: (string | number)[]): void => {
+    conditions.push(condition);
+    values.push(...parameters);
   };
-  return { total, found: entries.map((entry) => ({ entries: [entry] })) };
+  demand("kind IN (SELECT value FROM json_each(?))", JSON.stringify(kindsIn(group)));
+  if (since) demand("at >= ?", since);
+  if (until) demand("at < ?", until);
+  if (subject) demand(hasSubject, subjectText(subject));
+  if (node) demand(hasSubject, subjectText({ is: "node", name: node }));
+  const ranges = namespaces?.flatMap(servicesOf) ?? [];
+  if (namespaces) demand(`id IN (SELECT entry FROM subject WHERE ${ownServices(namespaces)})`, ...ranges);
+  const wanted = search.trim().toLowerCase();
+  if (wanted !== "") {
+    // Otherwise the number of results would tell a tenant the names that it may not see.
+    const isShown = namespaces
+      ? `${ownServices(namespaces)} OR name GLOB 'node:*' OR name GLOB 'address:*' AND
+         (SELECT body ->> 'count' FROM entry AS found WHERE found.id = subject.entry) = 1`
+      : "TRUE";
+    demand(`id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))`, wanted, ...ranges);
+  }
+  return { where: conditions.join(" AND "), values };
+}
+
+/** Service names are sorted in the index: a range covers all Services of a namespace. */
+function ownServices(namespaces: readonly string[]): string {
+  return `(${namespaces.map(() => "(name >= ? AND name < ?)").join(" OR ") || "FALSE"})`;
 }
 
 /**
- * Reads a page in which the allocations of one minute share a row, as do its releases. They are stored one by one, so that it
- * stays known who had which address.
+ * Returns the key range of a namespace's Services, such as "service:shop/" to "service:shop0". The 0 follows the slash
+ * in ASCII.
  */
-export function groupedPage(
-  database: Database,
-  { where, values }: Condition,
-  { page, pageSize }: Paging,
-): Found {
-  const groupOf = `at / ${groupMs} * 2 + (kind = 'released')`;
-  const { total } = database
-    .query(
-      `SELECT count(*) FILTER (WHERE NOT ${isAllocation}) + count(DISTINCT ${groupOf}) FILTER (WHERE ${isAllocation}) AS total
-       FROM entry WHERE ${where}`,
-    )
-    .get(...values) as { total: number };
-  // Reading stops at the end of the page.
-  using newest = database.prepare<{ id: number; at: WallMs; key: number | null }, (string | number)[]>(
-    `SELECT id, at, iif(${isAllocation}, ${groupOf}, NULL) AS key FROM entry WHERE ${where} ORDER BY at DESC, id DESC`,
-  );
-  const rows = new Map<number | string, { ids: number[]; count: number; startedAt: WallMs }>();
-  let endsAt = Number.NEGATIVE_INFINITY;
-  for (const { id, at, key } of newest.iterate(...values)) {
-    if (at < endsAt) break;
-    if (!rows.has(key ?? `${id}`) && rows.size < page * pageSize)
-      rows.set(key ?? `${id}`, { ids: [], count: 0, startedAt: at });
-    // The last row's minute is read to its start, because groups of the page may reach that far.
-    if (rows.size === page * pageSize && !Number.isFinite(endsAt)) endsAt = at - (at % groupMs);
-    const row = rows.get(key ?? `${id}`);
-    if (!row) continue;
-    if (row.count++ < membersMax) row.ids.push(id);
-    row.startedAt = at;
-  }
-  const entry = database.query("SELECT id, body FROM entry WHERE id = ?");
-  const found = [...rows.values()]
-    .slice((page - 1) * pageSize)
-    .map(({ ids, ...group }) => ({ ...group, entries: ids.map((id) => entry.get(id) as Entry) }));
-  return { total, found };
+function servicesOf(namespace: string): [string, string] {
+  return [`service:${namespace}/`, `service:${namespace}0`];
 }
 
-/** Combines a group's entries into one row, which has their reason if they agree on one. */
-export function joined(members: readonly HistoryRow[], group: Partial<Group>): HistoryRow {
-  const [first] = members as [HistoryRow];
-  if (members.length === 1) return first;
-  const why = members.every((one) => one.why?.code === first.why?.code) ? first.why : undefined;
-  return { ...first, ...group, why, subjects: members.flatMap(({ subjects }) => subjects) };
+export function subjectText({ is, name }: HistorySubject): string {
+  return `${is}:${name}`.toLowerCase();
 }

@@ -3,8 +3,6 @@ import { describe, expect, test } from "bun:test";
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { editOf } from "#core/history/mod.ts";
-import { reason } from "#core/reason/mod.ts";
 import written from "./format_2/content.json" with { type: "json" };
 import { HistoryStore } from "./store.ts";
 
@@ -16,7 +14,7 @@ const entry = (kind: string, at: number, services: string[] = [], more: object =
 });
 function storeOf(...entries): HistoryStore {
   const store = new HistoryStore(undefined);
-  store.addAll(entries);
+  store.add(entries);
   return store;
 }
 
@@ -58,33 +56,6 @@ test("a tenant's search does not find an entry by the name of a foreign Service"
   expect([found("web"), found("ledger")]).toEqual([1, 0]);
 });
 
-test("a change has the outages that have its object among their causes, up to its next change and for two minutes", () => {
-  const changed = (at: number, kind: string, name: string) =>
-    entry("changed", at, [], {
-      edit: editOf({ apiVersion: "v", kind, name }, { spec: { peerASN: 1 } }, { spec: { peerASN: 2 } }),
-      subjects: [{ is: "object", name: `${kind}/${name}` }],
-    });
-  const ofTor = { causes: ["BGPPeer/tor"] };
-  const store = storeOf(
-    entry("down", 1_000, [], ofTor),
-    changed(10_000, "BGPPeer", "tor"),
-    changed(10_100, "BGPPeer", "other"),
-    changed(10_200, "IPAddressPool", "other"),
-    entry("session-down", 10_500, [], ofTor),
-    entry("session-down", 10_600, [], ofTor),
-    entry("down", 11_000, ["shop/web"], { ...ofTor, count: 178 }),
-    entry("down", 12_000, ["shop/crashed"]),
-    changed(60_000, "BGPPeer", "tor"),
-    changed(60_500, "IPAddressPool", "first"),
-    entry("released", 61_000, ["shop/web"], { why: reason("move.first"), causes: ["IPAddressPool/"] }),
-    entry("down", 181_000, [], ofTor),
-  );
-  const outages = store
-    .query({ ...all, group: "configuration" })
-    .rows.map((row) => row.outages?.map(({ kind, count }) => `${count} ${kind}`) ?? []);
-  expect(outages).toEqual([["1 released"], [], [], [], ["2 session-down", "178 down"]]);
-});
-
 test("a file of format 2 from before changes had details opens whole, and takes new entries", () => {
   const directory = mkdtempSync(join(tmpdir(), "history-"));
   const file = join(directory, "history.db");
@@ -94,7 +65,7 @@ test("a file of format 2 from before changes had details opens whole, and takes 
     expect({ rows: store.query(all).rows, uses: store.usesOf("first") }).toEqual(written);
     const counts = store.query({ ...all, isGrouped: true }).rows.map(({ count }) => count);
     expect(counts.reduce((sum, count) => sum + count)).toBe(written.rows.length);
-    store.add(entry("drained", written.rows[0].at + 1));
+    store.add([entry("drained", written.rows[0].at + 1)]);
     expect(store.query(all).rows.slice(1)).toEqual(written.rows);
   } finally {
     store.close();
@@ -102,28 +73,20 @@ test("a file of format 2 from before changes had details opens whole, and takes 
   }
 });
 
-test("an edit that 0.4.0 has recorded keeps the outages that followed it", () => {
+test("a large entry of an earlier release is reduced to the Service that was asked for", () => {
   const directory = mkdtempSync(join(tmpdir(), "history-"));
   const file = join(directory, "history.db");
+  copyFileSync(join(import.meta.dir, "format_2", "history.db"), file);
+  using earlier = new Database(file);
+  const body = JSON.stringify(entry("moved", 1, ["team/web", "bank/ledger"], { count: 30 }));
+  earlier.run("INSERT INTO entry VALUES (999, 'large', 1, 'moved', ?)", [body]);
+  for (const name of ["team/web", "bank/ledger", "team/cart"])
+    earlier.run("INSERT INTO subject VALUES (999, ?)", [`service:${name}`]);
   const store = new HistoryStore(file);
   try {
-    const edit = editOf(
-      { apiVersion: "v", kind: "BGPPeer", name: "tor" },
-      { spec: { peerASN: 1 } },
-      { spec: {} },
-    );
-    const changed = entry("changed", 1_000, [], { edit, subjects: [{ is: "object", name: "BGPPeer/tor" }] });
-    using earlier = new Database(file);
-    for (const { key, ...row } of [changed, entry("lost", 2_000, ["shop/web"])])
-      earlier.run("INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)", [
-        key,
-        row.at,
-        row.kind,
-        JSON.stringify(row),
-      ]);
-    expect(store.query({ ...all, group: "configuration" }).rows[0].outages).toMatchObject([
-      { kind: "lost", count: 1 },
-    ]);
+    const subject = { is: "service", name: "team/cart" } as const;
+    expect(store.query({ ...all, subject }).rows).toMatchObject([{ count: 1, subjects: [subject] }]);
+    expect(store.query({ ...all, namespaces: ["team"] }).rows).toMatchObject([{ count: 2 }]);
   } finally {
     store.close();
     rmSync(directory, { recursive: true });

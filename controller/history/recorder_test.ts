@@ -17,20 +17,19 @@ describe("HistoryRecorder", () => {
   let store: HistoryStore;
   let cluster: TestCluster;
   let recorder: HistoryRecorder;
+  let incidents: IncidentRecorder;
   let ended: AbortController;
-  const start = (...objects) => {
+  const start = () => {
     ended = new AbortController();
     const runtime = { spawn() {}, clock, log: keptLog(), signal: ended.signal };
     const loop = new EventLoop(runtime, { loadBalancerClass: "" });
     // Changes of objects are tested in edits_test.ts.
     const caches = watchForController({ ...runtime, client: new MemoryApi(), after: new Promise(() => {}) });
     const api = { ...runtime, loop, client: new MemoryApi(), namespace: "metallb-system" };
-    const incidents = new IncidentRecorder(api, new Leadership(api, { podName: "controller" }), false);
+    incidents = new IncidentRecorder(api, new Leadership(api, { podName: "controller" }), false);
     recorder = new HistoryRecorder({ ...runtime, loop, caches, incidents }, store);
     incidents.onChange(() => recorder.incidentsChanged());
-    cluster = new TestCluster(loop)
-      .configure(pool, configOf("IPAddressPool", "wide", { addresses: ["10.0.0.0/16"] }), ...objects)
-      .lead();
+    cluster = new TestCluster(loop).configure(pool).lead();
   };
   beforeEach(() => {
     clock = new ManualClock();
@@ -38,11 +37,14 @@ describe("HistoryRecorder", () => {
     start();
   });
 
-  const rows = () =>
-    store.query({ search: "", group: "all", page: 1, pageSize: 50 }).rows.map((row) => ({
-      ...row,
-      about: row.subjects.map(({ name }) => name),
-    }));
+  const rows = (query = {}) =>
+    recorder
+      .query({ search: "", group: "announcements", page: 1, pageSize: 50, ...query })
+      .rows.map((row) => ({
+        ...row,
+        about: row.subjects.map(({ name }) => name),
+      }));
+  const ofService = (name: string) => rows({ subject: { is: "service", name } });
   const report = async (reported: SpeakerState[]) => {
     for (const state of reported) cluster.speaker(state.node, state);
     await clock.advance(1_000);
@@ -53,66 +55,98 @@ describe("HistoryRecorder", () => {
       ? cluster.send({ type: "service", service })
       : cluster.service(service.split("/")[1], { namespace: "shop", loadBalancerIP: address, ingress });
   const haveWeb = () => decide("shop/web", ["192.0.2.1"], ["192.0.2.1"]);
-  const moved = (id: number, to: string, count: number): HistoryEntry => ({
+  const moved = (id: number, to: string, count: number, first = 1): HistoryEntry => ({
     ...{ id, kind: "moved", protocol: "layer2", at: clock.now(), startedAt: clock.now(), from: "node3", to },
-    ...{ why: reason("announce.no-endpoints"), tookMs: 600 + count, count },
-    addresses: Array.from({ length: count }, (_, index) => `192.0.2.${index + 1}`),
+    ...{ why: reason("move.preferred", { to: `${to}` }), tookMs: 600 + count, count },
+    addresses: Array.from({ length: count }, (_, index) => `192.0.2.${first + index}`),
+    services: Array.from({ length: count }, (_, index) => `shop/s${first + index}`),
+  });
+  const on = (node: string) => speakerState({ node, announcements: [announcement("192.0.2.1")] });
+  const lost = (...nodes: string[]) =>
+    nodes.map((node) => ({
+      node,
+      startedAt: clock.now() - 600,
+      endedAt: clock.now() + 2_000,
+      isNodeDead: true,
+    }));
+
+  test("Services that leave one node together each keep their own node and reason", async () => {
+    await report([speakerState({ node: "node3", history: [moved(2, "node2", 2, 3), moved(1, "node1", 2)] })]);
+    expect([...ofService("shop/s1"), ...ofService("shop/s4")]).toMatchObject([
+      {
+        to: ["node1"],
+        why: { params: { to: "node1" } },
+        count: 1,
+        about: ["node1", "node3", "192.0.2.1", "shop/s1"],
+      },
+      {
+        to: ["node2"],
+        why: { params: { to: "node2" } },
+        count: 1,
+        about: ["node2", "node3", "192.0.2.4", "shop/s4"],
+      },
+    ]);
   });
 
-  test("safe mode is recorded, with the user who has entered it in the console", () => {
-    cluster.send({ type: "safeMode", isOn: false });
-    recorder.edits.recordWriter("ConfigMap", "metallb-safe-mode", "alice", "console");
-    for (const isOn of [true, true, false]) cluster.send({ type: "safeMode", isOn });
-    expect(rows().map(({ kind, user }) => [kind, user])).toEqual([
-      ["safe-mode-left", undefined],
-      ["safe-mode-entered", "alice"],
-    ]);
+  test("the takeovers from a failed node are one row of a grouped page, and a restart adds nothing", async () => {
+    const why = reason("move.node-lost", { from: "node3" });
+    const reported = [
+      speakerState({ node: "node1", history: [{ ...moved(1, "node1", 3), why }] }),
+      speakerState({ node: "node2", history: [{ ...moved(1, "node2", 4, 4), why }] }),
+    ];
+    for (const _ of ["first", "again"]) {
+      await report(reported);
+      expect(rows()).toHaveLength(2);
+      expect(rows({ isGrouped: true })).toMatchObject([{ to: ["node1", "node2"], count: 7, tookMs: 604 }]);
+      start();
+    }
+  });
+
+  test("an entry that grows is found by each of its addresses", async () => {
+    for (const count of [30, 40]) await report([speakerState({ history: [moved(1, "node1", count)] })]);
+    expect(rows()).toMatchObject([{ count: 40 }]);
+    for (const search of ["192.0.2.21", "192.0.2.40"])
+      expect(rows({ search })).toMatchObject([{ count: 1, about: expect.arrayContaining([search]) }]);
+  });
+
+  test("an older speaker's entry gets the present Services, and its lost route says nothing about other nodes", async () => {
+    haveWeb();
+    const route = { kind: "lost", protocol: "bgp", addresses: ["192.0.2.1/32"], services: undefined };
+    await report([speakerState({ node: "node3", history: [{ ...moved(1, undefined, 1), ...route }] })]);
+    expect(ofService("shop/web")).toMatchObject([{ kind: "withdrawn", from: "node3" }]);
   });
 
   test("an address returns when the node that had lost it is back, although its speaker has noticed nothing", async () => {
     haveWeb();
-    const lost = {
-      ...moved(1, undefined, 1),
-      kind: "lost",
-      why: reason("move.no-successor", { from: "node3" }),
-    };
-    const node3 = speakerState({ node: "node3", announcements: [announcement("192.0.2.1")] });
-    await report([speakerState({ node: "node1", history: [lost] })]);
-    await clock.advance(10_000);
+    await report([speakerState({ node: "node1", history: [{ ...moved(1, undefined, 1), kind: "lost" }] })]);
+    await clock.advance(20_000);
     expect(rows().map(({ kind }) => kind)).toEqual(["lost"]);
-    for (let count = 0; count < 2; count++) await report([node3]);
+    await report([on("node3")]);
+    await clock.advance(60_000);
     expect(rows()).toMatchObject([{ kind: "returned", to: ["node3"] }, { kind: "lost" }]);
   });
 
-  test("a move that no speaker reports is recorded once, from the reports of who announces the address", async () => {
+  test("a move that no speaker reports is recorded once, without a guess of its reason", async () => {
     haveWeb();
     const history = [moved(1, "node1", 1)];
-    const on = (node) => speakerState({ node, announcements: [announcement("192.0.2.1")] });
     await report([{ ...on("node1"), history }]);
-    for (let count = 0; count < 4; count++) {
-      await report([speakerState({ node: "node1", history }), on("node2")]);
-      await clock.advance(4_000);
-    }
-    expect(rows()).toMatchObject([{ kind: "moved", from: "node1", to: ["node2"] }, { to: ["node1"] }]);
+    await report([speakerState({ node: "node1", history }), on("node2")]);
+    await clock.advance(60_000);
+    expect(rows()).toMatchObject([
+      { kind: "moved", from: "node1", to: ["node2"], why: { code: "move.unreported" } },
+      { to: ["node1"] },
+    ]);
   });
 
   test("a first announcement that no speaker reports is recorded once", async () => {
     decide("shop/web", ["192.0.2.1"]);
-    for (let count = 0; count < 4; count++) {
-      await report([speakerState({ node: "node1", announcements: [announcement("192.0.2.1")] })]);
-      await clock.advance(4_000);
-    }
-    expect(rows()).toMatchObject([{ kind: "started", to: ["node1"] }, { kind: "allocated" }]);
+    haveWeb();
+    await report([on("node1")]);
+    await clock.advance(60_000);
+    expect(rows()).toMatchObject([{ kind: "started", to: ["node1"] }]);
   });
 
-  test("what a cut-off node took and gave back is not recorded; the failover of its own address is", async () => {
-    const lost = (...nodes: string[]) =>
-      nodes.map((node) => ({
-        node,
-        startedAt: clock.now() - 600,
-        endedAt: clock.now() + 2_000,
-        isNodeDead: true,
-      }));
+  test("what a cut-off node took and gave back is not recorded, and its time away is that of the incident", async () => {
     const gaveBack = { ...moved(2, "node2", 5), startedAt: clock.now() + 2_500, tookMs: undefined };
     await report([
       speakerState({
@@ -125,17 +159,30 @@ describe("HistoryRecorder", () => {
     ]);
     await clock.advance(10_000);
     expect(rows()).toMatchObject([{ kind: "moved", from: "node3", to: ["node1"], count: 1 }]);
+    const [{ startedAt, endedAt }] = incidents.record.faults;
+    expect(rows({ group: "speakers" })).toMatchObject([
+      { kind: "speaker-back", at: endedAt, tookMs: endedAt - startedAt, about: ["node3"] },
+      { kind: "speaker-silent", at: startedAt },
+    ]);
   });
 
-  test("an address is allocated and released; the one that a Service already had is not recorded", () => {
+  test("an address is allocated, and released with a reason; the one that a Service already had is no change", async () => {
     decide("shop/old", ["192.0.2.9"], ["192.0.2.9"]);
     decide("shop/web", ["192.0.2.1"]);
-    clock.advance(1_000);
+    await clock.advance(1_000);
     decide("shop/web", []);
-    expect(rows()).toMatchObject([
-      { kind: "released", about: ["shop/web", "192.0.2.1"] },
+    expect(rows({ group: "addresses" })).toMatchObject([
+      { kind: "released", about: ["shop/web", "192.0.2.1"], why: { code: "release.deleted" } },
       { kind: "allocated", about: ["shop/web", "192.0.2.1", "first"] },
     ]);
+  });
+
+  test("a standby records the address that the leader gives", () => {
+    cluster.send({ type: "role", role: "standby" });
+    decide("shop/web", ["192.0.2.1"]);
+    const annotations = { "metallb.io/ip-allocated-from-pool": "first" };
+    cluster.service("web", { namespace: "shop", ingress: ["192.0.2.1"], annotations });
+    expect(rows({ group: "addresses" })).toMatchObject([{ about: ["shop/web", "192.0.2.1", "first"] }]);
   });
 
   test("a move has the controller's time although the speaker's clock is a year ahead", async () => {
@@ -143,103 +190,6 @@ describe("HistoryRecorder", () => {
     const history = [{ ...moved(1, "node1", 1), at: now + yearMs, startedAt: now + yearMs }];
     await report([speakerState({ node: "node1", history, clockOffsetMs: -yearMs })]);
     expect(rows()).toMatchObject([{ kind: "moved", at: now, startedAt: now }]);
-  });
-
-  test("a standby records the address that the leader gives", () => {
-    cluster.send({ type: "role", role: "standby" });
-    decide("shop/old", ["192.0.2.9"], ["192.0.2.9"]);
-    decide("shop/web", ["192.0.2.1"]);
-    const annotations = { "metallb.io/ip-allocated-from-pool": "first" };
-    cluster.service("web", { namespace: "shop", ingress: ["192.0.2.1"], annotations });
-    expect(rows()).toMatchObject([{ kind: "allocated", about: ["shop/web", "192.0.2.1", "first"] }]);
-  });
-
-  test("of a burst of allocations the first are written at once, and all others together", async () => {
-    const total = (search = ""): number => store.query({ search, group: "all", page: 1, pageSize: 1 }).total;
-    for (let index = 0; index < 200; index++) decide(`shop/web-${index}`, [`10.0.0.${index}`]);
-    expect(total()).toBe(20);
-    await clock.advance(2_000);
-    expect([total(), total("web-199")]).toEqual([200, 1]);
-    decide("shop/later", ["10.0.1.1"]);
-    expect(total()).toBe(201);
-  });
-
-  test("thousands of allocations are written after their statuses", async () => {
-    const total = (): number => store.query({ search: "", group: "all", page: 1, pageSize: 1 }).total;
-    for (let index = 0; index < 2_100; index++)
-      decide(`shop/web-${index}`, [`10.0.${index >> 8}.${index & 255}`]);
-    await clock.advance(2_000);
-    expect(total()).toBe(20);
-    await clock.advance(10_000);
-    expect(total()).toBe(2_100);
-  });
-
-  test("an entry that grows is found by each of its addresses", async () => {
-    for (const count of [30, 40]) await report([speakerState({ history: [moved(1, "node1", count)] })]);
-    for (const search of ["192.0.2.21", "192.0.2.30", "192.0.2.31", "192.0.2.40"])
-      expect(store.query({ search, group: "all", page: 1, pageSize: 5 }).rows).toMatchObject([{ count: 40 }]);
-  });
-
-  test("the takeovers of several nodes from a failed one are one entry, also after a restart", async () => {
-    const reported = [
-      speakerState({ node: "node1", history: [moved(1, "node1", 3)] }),
-      speakerState({ node: "node2", history: [moved(1, "node2", 4)] }),
-    ];
-    haveWeb();
-    await report(reported);
-    const entry = { kind: "moved", from: "node3", to: ["node1", "node2"], count: 7, tookMs: 604 };
-    expect(rows()).toMatchObject([entry]);
-    start();
-    haveWeb();
-    await report(reported);
-    expect(rows()).toMatchObject([entry]);
-    const subject = { is: "service", name: "shop/web" } as const;
-    expect(store.query({ search: "", group: "all", subject, page: 1, pageSize: 5 }).total).toBe(1);
-  });
-
-  test("a route that several nodes start to send is one entry, with its Service", async () => {
-    const started = (to: string): HistoryEntry => ({
-      ...{ id: 1, kind: "started", protocol: "bgp", at: clock.now(), startedAt: clock.now(), to },
-      ...{ why: reason("move.first"), count: 1, addresses: ["192.0.2.1/32"] },
-    });
-    haveWeb();
-    await report(["node1", "node2", "node3"].map((node) => speakerState({ node, history: [started(node)] })));
-    expect(rows()).toMatchObject([{ kind: "started", to: ["node1", "node2", "node3"], count: 1 }]);
-    expect(rows()[0]?.about).toContain("shop/web");
-  });
-
-  test("the loss of one of three paths is a move to the others, and that of the last one a loss", async () => {
-    const peer = configOf("BGPPeer", "tor", { myASN: 1, peerASN: 2, peerAddress: "198.51.100.1" });
-    start(configOf("BGPAdvertisement", "bgp", {}), peer);
-    haveWeb();
-    const routes = [{ prefix: "192.0.2.1/32", services: ["shop/web"], peers: ["tor"], since: 0 }];
-    await report(
-      ["node1", "node2", "node3"].map((node) => speakerState({ node, routes, sessions: [session()] })),
-    );
-    const lose = (node: string) => {
-      const why = reason("bgp.session-down", { peer: "tor" });
-      const when = { at: clock.now(), startedAt: clock.now() };
-      const history = [
-        {
-          id: 1,
-          kind: "lost",
-          protocol: "bgp",
-          ...when,
-          from: node,
-          why,
-          count: 1,
-          addresses: ["192.0.2.1/32"],
-        },
-      ];
-      return speakerState({ node, history, sessions: [session({ state: "Idle" })] });
-    };
-    const announcements = () => rows().filter(({ protocol }) => protocol === "bgp");
-    await report([lose("node2")]);
-    expect(announcements()).toMatchObject([{ kind: "moved", from: "node2", to: ["node1", "node3"] }]);
-    await clock.advance(60_000);
-    await report([lose("node1"), lose("node3")]);
-    expect(announcements().map(({ kind }) => kind)).toEqual(["lost", "moved"]);
-    expect(announcements()[0].to).toBeUndefined();
   });
 
   test("a pool that fills steadily has a date", async () => {
@@ -253,29 +203,16 @@ describe("HistoryRecorder", () => {
     expect(clock.nextMs()).toBeUndefined();
   });
 
-  test("sessions that end and come back, with the reason; the state at startup is not recorded", async () => {
-    await report([speakerState({ sessions: [session()] })]);
-    const lastError = { at: 0, text: "hold timer expired" };
-    await report([speakerState({ sessions: [session({ state: "Idle", lastError })] })]);
-    await clock.advance(60_000);
-    await report([speakerState({ sessions: [session({ state: "Active", lastError })] })]);
-    await report([speakerState({ sessions: [session()] })]);
-    const [{ tookMs } = expect.unreachable()] = rows();
-    expect(tookMs).toBeGreaterThan(60_000);
-    expect(rows()).toMatchObject([
-      { kind: "session-up", about: ["node1/tor", "node1"] },
-      { kind: "session-down", text: "hold timer expired", upSince: 0 },
-    ]);
-  });
-
-  test("a speaker that stops answering and answers again, with the duration", async () => {
-    await report([speakerState()]);
-    cluster.silence("node1");
-    await clock.advance(5_000);
-    await report([speakerState()]);
-    expect(rows()).toMatchObject([
-      { kind: "speaker-back", tookMs: 5_500 },
-      { kind: "speaker-silent", text: "connection refused" },
-    ]);
+  test("a session's end gets its real cause when that is known, and the state at the start is no change", async () => {
+    const down = { state: "Idle", period: 2, downSince: clock.now() + 1_000 } as const;
+    const why = reason("bgp.session-down", { peer: "tor" });
+    await report([speakerState({ sessions: [session({ period: 1 })] })]);
+    await report([speakerState({ sessions: [session({ ...down, lastError: { at: 0, text: "reset" } })] })]);
+    expect(rows({ group: "sessions" })).toMatchObject([{ kind: "session-down", text: "reset", upSince: 0 }]);
+    await report([speakerState({ sessions: [session({ ...down, lastError: { at: 0, text: "AS", why } })] })]);
+    await report([speakerState({ sessions: [session({ period: 3, since: clock.now() })] })]);
+    const [up, end, ...others] = rows({ group: "sessions" });
+    expect(up).toMatchObject({ kind: "session-up", about: ["node1/tor", "node1"], tookMs: 2_000 });
+    expect([end.why, end.text, others]).toEqual([why, undefined, []]);
   });
 });

@@ -1,46 +1,51 @@
-/** Keeps the recent entries of the history in a ConfigMap, so that they survive a restart, and all controllers show the same. */
-import * as v from "valibot";
-import { historyRowSchema } from "#core/report/shapes/mod.ts";
-import type { KubeClient } from "#k8s/mod.ts";
-import type { Runtime, Spawning } from "../context.ts";
-import { RecordFormat, RecordSync, syncGapMs } from "../stored_record.ts";
-import { merged, SharedEntries, sharedLimits } from "./shared_entries.ts";
-import type { HistoryStore, Recorded } from "./store.ts";
+/*
+ * Keeps the history's recent entries in the API server, so that they survive a restart, and all controllers show the same.
+ *
+ * The leader writes. A standby keeps what it has seen, and adds what is missing when it becomes the leader. It hands over only what the
+ * leader cannot know: the author of an edit that has passed the standby's own console or webhook, and the facts from before the leader's term.
+ */
+import { isEqual } from "#core/equal/mod.ts";
+import type { ApiContext, Spawning } from "../context.ts";
+import type { Leadership } from "../leader/leadership.ts";
+import { RecordSync, syncGapMs } from "../stored_record.ts";
+import { completed, type Entry } from "./entry.ts";
+import type { HistoryStore } from "./store.ts";
+import {
+  byImportance,
+  decodeEntries,
+  encodeEntries,
+  type HistoryFormat,
+  knownEntries,
+  olderFormat,
+  recentFormat,
+  type StoredEntry,
+  storedEntriesMax,
+} from "./stored.ts";
 
-const recordedSchema = v.object({
-  ...historyRowSchema.entries,
-  key: v.string(),
-  parts: v.optional(v.record(v.string(), v.number())),
-  causes: v.optional(v.array(v.string())),
-});
+/** A standby looks when the leader has written. */
+const syncAfterMs = { leader: 1_000, standby: syncGapMs.usual + 3_000 };
+/** A controller that has taken the Lease has its objects and the speakers' reports after this time. */
+const leaderStartMs = 10_000;
+/** The length of the recent entries in base64. At about this size, the writes of both ConfigMaps together are smallest. */
+const recentLengthMax = 4_000;
 
-/** An entry of a kind that only a later release knows is left out. */
-const entriesSchema = v.object({ entries: v.array(v.fallback(v.optional(recordedSchema), undefined)) });
-export const historyFormat: RecordFormat<typeof entriesSchema> = new RecordFormat(
-  "metallb-history",
-  1,
-  entriesSchema,
-);
-
-/** The leader writes first, so that a standby usually finds its entries stored already. */
-const writeAfterMs = { leader: 1_000, standby: syncGapMs.usual + 3_000 };
-
-/** The stored entries, the oldest first. Throws if they are unreadable. */
-export function decodeHistory(text: string | undefined): Recorded[] {
-  const entries = text === undefined ? [] : historyFormat.decode(text).entries;
-  return entries.filter((entry) => entry !== undefined).sort((a, b) => a.at - b.at);
-}
-
-export interface SharingContext extends Runtime, Spawning {
-  readonly client: KubeClient;
-  readonly namespace: string;
-  readonly leadership: { readonly leads: boolean };
+export interface SharingContext extends ApiContext, Spawning {
+  readonly leadership: Pick<Leadership, "leads" | "client" | "onChange">;
 }
 
 export class HistorySharing {
-  readonly #entries = new SharedEntries();
   readonly #sync: RecordSync;
-  #text: string | undefined;
+  /** The entries of both ConfigMaps, by their keys. */
+  #stored = new Map<string, StoredEntry>();
+  #recent: readonly StoredEntry[] = [];
+  /** What this controller has seen, until it finds that stored. */
+  #seen = new Map<string, Entry>();
+  /** Those of them that the present leader may not have seen, and until when that holds for new ones. */
+  readonly #earlier = new WeakSet<Entry>();
+  #leaderSeesFrom = -Infinity;
+  /** The resourceVersions of the ConfigMaps. The older one changes only together with the recent one. */
+  #versions: { recent?: string; older?: string } | undefined;
+  #isDamaged = false;
   #readAt = -Infinity;
 
   /** `write` changes the store, and tells its readers. */
@@ -49,6 +54,10 @@ export class HistorySharing {
     private readonly write: (change: (store: HistoryStore) => void) => void,
   ) {
     this.#sync = new RecordSync(context, "the history is", () => this.#readAndWrite());
+    context.leadership.onChange(() => {
+      this.#leaderSeesFrom = context.clock.steady() + leaderStartMs;
+      this.add([...this.#seen.values()]);
+    }, context.signal);
     this.#sync.soon();
   }
 
@@ -57,17 +66,18 @@ export class HistorySharing {
   }
 
   keys(): string[] {
-    return this.#entries.keys();
+    return [...this.#stored.keys(), ...this.#seen.keys()];
   }
 
-  /** Takes an entry that this controller has recorded, and returns it as it is to be shown. */
-  add(own: Recorded): Recorded {
-    const { leadership, clock } = this.context;
-    const entry = this.#entries.add(own);
-    if (this.#entries.size > 2 * sharedLimits.entriesMax)
-      this.#entries.keepOnly(this.#entries.byImportance(clock.now()));
-    if (this.#entries.hasNews) this.#sync.soon(writeAfterMs[leadership.leads ? "leader" : "standby"]);
-    return entry;
+  /** Takes entries that this controller has recorded. */
+  add(entries: readonly Entry[]): void {
+    const { clock, leadership } = this.context;
+    for (const entry of entries) {
+      this.#seen.set(entry.key, entry);
+      if (clock.steady() < this.#leaderSeesFrom) this.#earlier.add(entry);
+    }
+    if (this.#seen.size > 2 * storedEntriesMax) this.#seen = byKey(byImportance([...this.#seen.values()]));
+    this.#sync.soon(syncAfterMs[leadership.leads ? "leader" : "standby"]);
   }
 
   /** Looks for entries that only another controller has recorded. Call it when somebody reads the history. */
@@ -77,47 +87,110 @@ export class HistorySharing {
 
   /** Stores what is still unwritten. Call it at shutdown. */
   async flush(): Promise<void> {
-    if (this.#entries.hasNews && this.isWorking) await this.#sync.now();
+    if (this.#seen.size > 0 && this.isWorking) await this.#sync.now();
   }
 
   async #readAndWrite(): Promise<void> {
-    const { client, namespace, clock, signal } = this.context;
-    this.#readAt = clock.steady();
-    const { text: found, resourceVersion } = await historyFormat.read(client, namespace);
+    const { leadership, signal } = this.context;
+    await this.#read();
     if (signal.aborted) return;
-    if (found !== this.#text) this.#learn(found);
-    if (!this.#entries.hasNews) return;
-    const important = this.#entries.byImportance(clock.now());
-    const text = historyFormat.encode(important.length, (count) => ({ entries: important.slice(0, count) }));
-    const written = decodeHistory(text);
-    this.#entries.keepOnly(written);
-    this.#sync.beginWrite();
-    if (text !== found) await historyFormat.write(client, namespace, { text, resourceVersion });
-    this.#text = text;
-    this.#entries.learn(written);
+    const missing = leadership.leads ? this.#missing() : this.#unknownToLeader();
+    if (missing.length > 0 || (this.#isDamaged && leadership.leads)) await this.#store(missing);
   }
 
-  #learn(text: string | undefined): void {
-    this.#text = text;
-    const changes = this.#entries.learn(this.#decode(text));
-    if (changes.length === 0) return;
-    this.write((store) => {
-      const entries = changes.map(({ entry, formerKey }) => {
-        const own = store.take(formerKey ?? entry.key);
-        return own ? merged(entry, own) : entry;
-      });
-      store.addAll(entries);
-    });
+  async #read(): Promise<void> {
+    const { client, namespace, clock } = this.context;
+    this.#readAt = clock.steady();
+    const recent = await recentFormat.read(client, namespace);
+    if (this.#versions && this.#versions.recent === recent.resourceVersion) return;
+    const older = await olderFormat.read(client, namespace);
+    this.#versions = { recent: recent.resourceVersion, older: older.resourceVersion };
+    this.#isDamaged = false;
+    this.#recent = this.#decode(recentFormat, recent.text);
+    const before = this.#stored;
+    this.#stored = byKey([...this.#decode(olderFormat, older.text), ...this.#recent]);
+    const news = knownEntries(
+      this.#stored.values().filter((entry) => !isEqual(entry, before.get(entry.key))),
+    );
+    if (news.length > 0) this.write((store) => store.addStored(news));
   }
 
-  #decode(text: string | undefined): Recorded[] {
+  #decode(format: HistoryFormat, text: string | undefined): StoredEntry[] {
     try {
-      return decodeHistory(text);
+      return decodeEntries(format, text);
     } catch (error) {
       this.context.log.warn("the stored history is unreadable, and will be replaced", {
         error: String(error),
       });
+      this.#isDamaged = true;
       return [];
     }
   }
+
+  /** Forgets what is stored already, and returns the rest as it is to be stored. */
+  #missing(): StoredEntry[] {
+    const isStoredElsewhere = storedUnderOtherKey([...this.#stored.values()] as Entry[]);
+    return [...this.#seen.values()].flatMap((own) => {
+      const stored = this.#stored.get(own.key) as Entry | undefined;
+      if (!stored && !isStoredElsewhere(own)) return own;
+      const entry = stored && completed(stored, own);
+      if (entry && entry !== stored) return entry;
+      this.#seen.delete(own.key);
+      if (!stored) this.write((store) => store.remove(own.key));
+      return [];
+    });
+  }
+
+  /** A step of a standby's own clock begins no era of the stored history. */
+  #unknownToLeader(): StoredEntry[] {
+    const lastEra = Math.max(0, ...this.#stored.values().map(({ era = 0 }) => era));
+    return this.#missing()
+      .filter(
+        ({ key, user }) =>
+          this.#earlier.has(this.#seen.get(key) as Entry) || user !== this.#stored.get(key)?.user,
+      )
+      .map((entry) => ({ ...entry, era: Math.min(entry.era ?? 0, lastEra) }));
+  }
+
+  async #store(missing: readonly StoredEntry[]): Promise<void> {
+    const { leadership, namespace } = this.context;
+    const client = leadership.leads ? leadership.client : this.context.client;
+    const versions = { ...this.#versions };
+    let stored = byKey([...this.#stored.values(), ...missing]);
+    let recent = [...byKey([...this.#recent, ...missing]).values()];
+    this.#sync.beginWrite();
+    const isFull = encodeEntries(recentFormat, recent).length > recentLengthMax;
+    if (leadership.leads && (isFull || this.#isDamaged)) {
+      const text = encodeEntries(olderFormat, [...stored.values()]);
+      // If the next write fails, both ConfigMaps are read again.
+      this.#versions = undefined;
+      versions.older = await olderFormat.write(client, namespace, { text, resourceVersion: versions.older });
+      [stored, recent] = [byKey(decodeEntries(olderFormat, text)), []];
+    }
+    const text = encodeEntries(recentFormat, recent);
+    versions.recent = await recentFormat.write(client, namespace, { text, resourceVersion: versions.recent });
+    if (!leadership.leads) this.write((store) => store.addStored(knownEntries(missing)));
+    [this.#stored, this.#recent, this.#versions, this.#isDamaged] = [stored, recent, versions, false];
+    // An entry that did not fit is not offered again.
+    for (const entry of missing) if (this.#seen.get(entry.key) === entry) this.#seen.delete(entry.key);
+  }
+}
+
+function byKey<Stored extends StoredEntry>(entries: readonly Stored[]): Map<string, Stored> {
+  return new Map(entries.map((entry) => [entry.key, entry]));
+}
+
+/**
+ * A controller whose watch was interrupted sees several writes of an object as one change. That change is stored already if the stored
+ * entries cover any of its versions.
+ */
+function storedUnderOtherKey(stored: readonly Entry[]): (own: Entry) => boolean {
+  const sourceOf = ({ key }: Entry): string => key.slice(0, key.lastIndexOf(" "));
+  const bySource = Map.groupBy(stored, sourceOf);
+  const parts = new Set(stored.flatMap(({ parts = {} }) => Object.keys(parts)));
+  return (own) => {
+    const [former = Infinity, current = 0] = own.versions ?? [];
+    const overlaps = ({ versions }: Entry) => versions && versions[0] < current && former < versions[1];
+    return parts.has(own.key) || (bySource.get(sourceOf(own))?.some(overlaps) ?? false);
+  };
 }

@@ -3,50 +3,24 @@
  * about.
  */
 import { Database } from "bun:sqlite";
-import {
-  type HistoryKind,
-  type HistoryPage,
-  type HistoryQuery,
-  type HistoryRow,
-  type HistorySubject,
-  kindsIn,
-} from "#core/report/mod.ts";
+import { isOverlapping } from "#core/history/mod.ts";
+import { type HistoryPage, type HistoryQuery, kindsIn } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "#k8s/mod.ts";
-import { causeText, isChangedAgain, knowsCauses, outagesAfter } from "./aftermath.ts";
+import { earlyMs, followMs, outagesAmong } from "./aftermath.ts";
+import { completed, type Entry, subjectsOf } from "./entry.ts";
 import type { UseSample } from "./forecast.ts";
-import { groupedPage, joined, plainPage } from "./pages.ts";
+import { hasSubject, newestFirst, pageOf, subjectText } from "./pages.ts";
+import { groupOf, joined, narrowed, rowOf } from "./rows.ts";
 
-/** An entry to record. If its key exists already, it replaces the earlier entry. */
-export interface Recorded extends HistoryRow {
-  key: string;
-  /** The number of addresses in each report, if the entry merges the reports of several nodes. */
-  parts?: Record<string, number>;
-  /** The objects whose edit can have caused the entry, as `Kind/name`. `Kind/` stands for any object of that kind. */
-  causes?: readonly string[];
-}
-
-/** An entry that is not built yet. */
-interface Unread<Change> {
-  readonly change: Change;
-  build(change: Change): Recorded;
-}
-
-type HistoryLimits = Omit<HistoryPage["kept"], "isLasting">;
-
-const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 * 86_400_000 };
-/** The limits without a volume, which amount to about 10 MB. */
-const memoryLimits: HistoryLimits = { entriesMax: 5_000, ageMaxMs: 7 * 86_400_000 };
-const memorySubjectsMax = 60_000;
-
-/** The most subjects that one write of an entry stores for searching. One cause may move thousands of addresses. */
-const subjectsMax = 5_000;
-/** The most subjects that a row shows. */
-export const subjectsShownMax = 20;
-/** A forecast uses samples of this period. */
-const useMaxMs = 14 * 86_400_000;
+/** The limits are numbers and no ages, so that a wrong clock deletes nothing. Without a volume they amount to about 10 MB. */
+const limits = { lastingEntries: 200_000, memoryEntries: 5_000, memorySubjects: 60_000, useSamples: 1_000 };
 /** Old entries are removed once in this many insertions. An entry with many subjects counts as several. */
 const pruneEvery = 200;
+/** The clocks of two controllers may differ by this much without a new era. */
+const skewMs = 2_000;
+/** The most entries that are read for one row, and for the search of an object's later edits. */
+const readMax = 100;
 
 /**
  * The changes of each schema version. Older files are upgraded when they are opened, so steps are only added, never
@@ -64,6 +38,14 @@ const steps: readonly string[] = [
   `CREATE TABLE pool_use (
      pool TEXT NOT NULL, at INTEGER NOT NULL, used INTEGER NOT NULL, PRIMARY KEY (pool, at)
    ) WITHOUT ROWID;`,
+  `ALTER TABLE entry ADD COLUMN era INTEGER NOT NULL DEFAULT 0;
+   ALTER TABLE entry ADD COLUMN alike TEXT;
+   UPDATE entry SET alike = kind || ' ' || CAST(at / 60000 AS INTEGER) WHERE kind IN ('allocated', 'released');
+   UPDATE entry SET body = json_set(body, '$.members', json((
+     SELECT json_group_array(json_object('services', json_array(substr(name, 9)))) FROM subject WHERE entry = id AND name GLOB 'service:*'
+   ))) WHERE body ->> 'count' > 1;
+   CREATE INDEX entry_order ON entry (era, at);
+   DELETE FROM subject WHERE name GLOB 'cause:*';`,
 ];
 
 /** The history in SQLite: in a file that survives restarts, or in memory. */
@@ -73,12 +55,10 @@ export class HistoryStore {
   /** The keys of the entries that no limit of size removes, because they are shared. */
   sharedKeys: () => readonly string[] = () => [];
   #untilPrune = 0;
-  /** The entries of {@link addWhenRead} that are not stored yet, the oldest first. */
-  #unread: Unread<unknown>[] = [];
 
   /** Throws if the file cannot be opened, is not a database, or was written by a newer release. */
-  constructor(file: string | undefined, limits = file === undefined ? memoryLimits : lastingLimits) {
-    this.#kept = { ...limits, isLasting: file !== undefined };
+  constructor(file: string | undefined, entriesMax = file ? limits.lastingEntries : limits.memoryEntries) {
+    this.#kept = { entriesMax, isLasting: file !== undefined };
     this.#database = new Database(file ?? ":memory:", { create: true, strict: true });
     // If the machine crashes, the last entries may be lost, but the file stays intact.
     this.#database.exec(
@@ -93,149 +73,118 @@ export class HistoryStore {
     this.#database.close();
   }
 
-  add(entry: Recorded): void {
-    this.addAll([entry]);
+  /** Adds what this controller has seen. An entry that is known already is only completed. */
+  add(entries: readonly Entry[]): void {
+    this.#put(entries, (entry, known) => completed(known, entry));
   }
 
-  /** Adds entries, the oldest first, in one transaction. Entries that the limit would remove at once are left out. */
-  addAll(entries: readonly Recorded[]): void {
+  /** Adds the entries of the API server. They replace this controller's own times, so that all controllers show the same. */
+  addStored(entries: readonly Entry[]): void {
+    this.#put(entries, completed);
+    for (const { key, parts = {} } of entries)
+      for (const part of Object.keys(parts)) if (part !== key) this.remove(part);
+  }
+
+  /** Replaces the entries that come from the record of incidents. Each joins the era of the entry that is nearest in time. */
+  setDerived(entries: readonly Entry[]): void {
+    const known = this.#database.query("SELECT key FROM entry WHERE key GLOB 'outage *'").values();
+    const outdated = new Set(known.map(([key]) => String(key)));
+    const added = entries.filter(({ key }) => !outdated.delete(key));
+    const nearest = this.#database.query<{ era: number }, [number]>(
+      `SELECT era FROM (SELECT era, max(at) AS at FROM entry WHERE at <= ?1 UNION ALL SELECT era, min(at) FROM entry WHERE at > ?1)
+       WHERE at NOT NULL ORDER BY abs(at - ?1)`,
+    );
     this.#database.transaction(() => {
-      for (const entry of entries.slice(-this.#kept.entriesMax)) this.#insert(entry);
-      for (const { subjects } of entries) this.#untilPrune -= 1 + Math.floor(subjects.length / 20);
-      const last = entries.at(-1);
-      if (last && this.#untilPrune <= 0) this.#prune(last.at);
+      for (const key of outdated) this.remove(key);
+      this.add(added.map((entry) => ({ ...entry, era: nearest.get(entry.at)?.era })));
     })();
   }
 
-  /**
-   * Adds a burst of entries with new keys. In memory they are built and stored only when the history is read, which in most
-   * clusters never happens. A file gets them at once.
-   */
-  addWhenRead<Change>(changes: readonly Change[], build: (change: Change) => Recorded): void {
-    const entries = changes.map((change) => ({ change, build }));
-    this.#unread = this.#unread.concat(entries).slice(-this.#kept.entriesMax);
-    if (this.#kept.isLasting) this.#addUnread();
+  remove(key: string): void {
+    this.#database.query("DELETE FROM entry WHERE key = ?").run(key);
   }
 
-  #addUnread(): void {
-    if (this.#unread.length > 0)
-      this.addAll(this.#unread.splice(0).map(({ change, build }) => build(change)));
+  /** The era of an entry that is recorded now. If the newest entry lies in the future, the wall clock has been set back. */
+  eraAt(now: WallMs): number {
+    const [{ era = 0, at = now } = {}] = this.#select(`key NOT GLOB 'outage *' ${newestFirst} LIMIT 1`);
+    return at > now + skewMs ? era + 1 : era;
   }
 
-  #insert({ key, causes = [], ...row }: Recorded): void {
-    const body = JSON.stringify({ ...row, subjects: row.subjects.slice(0, subjectsShownMax) });
+  /** The last entry that says where a layer 2 address is, or that a Service has got it. */
+  lastAbout(address: string): Entry | undefined {
+    const kinds = "kind IN ('allocated', 'started', 'moved', 'lost', 'returned', 'withdrawn')";
+    const subject = subjectText({ is: "address", name: address });
+    return this.#select(
+      `${hasSubject} AND ${kinds} ORDER BY kind = 'allocated', era DESC, at DESC, id DESC LIMIT 1`,
+      subject,
+    )[0];
+  }
+
+  #select(condition: string, ...values: (string | number)[]): Entry[] {
+    return this.#database
+      .query<{ key: string; era: number; body: string }, (string | number)[]>(
+        `SELECT key, era, body FROM entry WHERE ${condition}`,
+      )
+      .all(...values)
+      .map(({ key, era, body }) => ({ ...JSON.parse(body), key, era }));
+  }
+
+  #put(entries: readonly Entry[], merge: (entry: Entry, known: Entry) => Entry): void {
+    this.#database.transaction(() => {
+      for (const entry of entries.slice(-this.#kept.entriesMax)) {
+        const [known] = this.#select("key = ?", entry.key);
+        const next = known ? merge(entry, known) : entry;
+        if (next !== known) this.#insert(next);
+        this.#untilPrune -= 1 + Math.floor(entry.count / 10);
+      }
+      if (this.#untilPrune <= 0) this.#prune();
+    })();
+  }
+
+  #insert(entry: Entry): void {
+    const { key, era = 0, ...body } = entry;
     // An entry only grows, so its earlier subjects stay.
     const { id } = this.#database
       .query(
-        `INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)
-         ON CONFLICT (key) DO UPDATE SET at = excluded.at, kind = excluded.kind, body = excluded.body RETURNING id`,
+        `INSERT INTO entry (key, era, at, kind, alike, body) VALUES (?1, ?2, ?3, ?4, ?5, ?6)
+         ON CONFLICT (key) DO UPDATE SET era = ?2, at = ?3, kind = ?4, alike = ?5, body = ?6 RETURNING id`,
       )
-      .get(key, row.at, row.kind, body) as { id: number };
+      .get(key, era, entry.at, entry.kind, groupOf(entry), JSON.stringify(body)) as { id: number };
     const insert = this.#database.query("INSERT OR IGNORE INTO subject (entry, name) VALUES (?, ?)");
-    for (const subject of row.subjects.slice(0, subjectsMax)) insert.run(id, subjectText(subject));
-    for (const cause of causes.slice(0, subjectsMax)) insert.run(id, causeText(cause));
-    if (row.edit) insert.run(id, knowsCauses);
-  }
-
-  /** Removes an entry, and returns it with the subjects that a row shows. */
-  take(key: string): Recorded | undefined {
-    const found = this.#database.query("DELETE FROM entry WHERE key = ? RETURNING body").get(key);
-    return found ? { key, ...JSON.parse((found as { body: string }).body) } : undefined;
-  }
-
-  /** Replaces the entries about outages. Their source is the record of incidents, where they still change. */
-  setOutages(entries: readonly Recorded[]): void {
-    const stored = this.#database.query("SELECT key FROM entry WHERE key GLOB 'outage *'").values();
-    const outdated = new Set(stored.map(([key]) => String(key)));
-    this.#database.transaction(() => {
-      for (const entry of entries) if (!outdated.delete(entry.key)) this.#insert(entry);
-      for (const key of outdated) this.#database.query("DELETE FROM entry WHERE key = ?").run(key);
-    })();
+    for (const subject of [...entry.subjects, ...(entry.members ?? []).flatMap(subjectsOf)])
+      insert.run(id, subjectText(subject));
   }
 
   query(query: HistoryQuery): HistoryPage {
-    this.#addUnread();
-    const { search, group, subject, node, namespaces, since = 0, until, page, pageSize } = query;
-    const kinds = kindsIn(group);
-    const conditions = ["at >= ?", `kind IN (${kinds.map(() => "?").join()})`];
-    const values: (string | number)[] = [since, ...kinds];
-    if (until !== undefined) {
-      conditions.push("at < ?");
-      values.push(until);
-    }
-    for (const one of [subject, node && ({ is: "node", name: node } as const)]) {
-      if (!one) continue;
-      conditions.push("id IN (SELECT entry FROM subject WHERE name = ?)");
-      values.push(subjectText(one));
-    }
-    if (namespaces) {
-      conditions.push(`id IN (SELECT entry FROM subject WHERE ${ownServices(namespaces)})`);
-      values.push(...namespaces.flatMap(servicesOf));
-    }
-    const wanted = search.trim().toLowerCase();
-    if (wanted !== "") {
-      // Otherwise the result would tell a tenant the names that `#own` removes.
-      const isShown = namespaces
-        ? `${ownServices(namespaces)} OR name GLOB 'node:*' OR name GLOB 'address:*' AND
-           (SELECT body ->> 'count' FROM entry AS found WHERE found.id = subject.entry) = 1`
-        : "name NOT GLOB 'cause:*'";
-      conditions.push(`id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))`);
-      values.push(wanted, ...(namespaces ?? []).flatMap(servicesOf));
-    }
-    const where = conditions.join(" AND ");
-    const { total, found } = (query.isGrouped ? groupedPage : plainPage)(
-      this.#database,
-      { where, values },
-      query,
+    const { total, found } = pageOf(this.#database, query);
+    const rows = found.map(({ ids, startedAt }) => {
+      const entries = ids
+        .slice(0, readMax)
+        .map((id) => narrowed(this.#select("id = ?", id)[0] as Entry, query));
+      const entry = joined(entries, ids.length - entries.length, startedAt);
+      return rowOf(query.namespaces ? entry : this.#withAftermath(entry));
+    });
+    return { rows, total, page: query.page, pageSize: query.pageSize, kept: this.#kept };
+  }
+
+  /** Adds to an edit the outages that it has caused before the object's next edit, and whether a later edit changed the same fields. */
+  #withAftermath(entry: Entry): Entry {
+    const { key, era = 0, at, edit, affects } = entry;
+    const [subject] = entry.subjects;
+    if (!edit || !subject) return entry;
+    const later = this.#select(
+      `${hasSubject} AND kind IN (${editKinds}) AND (era, at, id) > (?, ?, (SELECT id FROM entry WHERE key = ?))
+       ORDER BY era, at, id LIMIT ${readMax}`,
+      ...[subjectText(subject), era, at, key],
     );
-    const rows = found.map(({ entries, ...group }) =>
-      joined(
-        entries.map(({ id, body }) => {
-          const row = JSON.parse(body) as HistoryRow;
-          return namespaces ? this.#own(id, row, namespaces) : this.#withAftermath(id, row);
-        }),
-        group,
-      ),
-    );
-    return { rows, total, page, pageSize, kept: this.#kept };
-  }
-
-  #withAftermath(id: number, row: HistoryRow): HistoryRow {
-    const {
-      edit,
-      subjects: [subject],
-    } = row;
-    if (!edit || !subject) return row;
-    const isChanged = isChangedAgain(this.#database, id, subjectText(subject), edit);
+    const until = Math.min(at + followMs, later.find((other) => other.affects)?.at ?? Infinity);
+    const following =
+      "kind IN ('down', 'partly-down', 'released', 'session-down') AND at >= ? AND at < ? ORDER BY at";
     return {
-      ...row,
-      outages: outagesAfter(this.#database, id, row.at, subjectText(subject), edit),
-      isChangedAgain: isChanged || undefined,
+      ...entry,
+      outages: affects && outagesAmong(this.#select(following, at - earlyMs, until), affects),
+      isChangedAgain: later.some((other) => other.edit && isOverlapping(edit, other.edit)) || undefined,
     };
-  }
-
-  /** The entry reduced to the Services of those namespaces. */
-  #own(id: number, { user: _, manager: __, ...row }: HistoryRow, namespaces: readonly string[]): HistoryRow {
-    const own = this.#database
-      .query(`SELECT name FROM subject WHERE entry = ? AND ${ownServices(namespaces)}`)
-      .all(id, ...namespaces.flatMap(servicesOf)) as { name: string }[];
-    const subjects = own.map(({ name }) => ({ is: "service", name: name.slice("service:".length) }) as const);
-    const isAlone = row.count === 1;
-    return {
-      ...{ ...row, count: subjects.length },
-      subjects: [
-        ...subjects.slice(0, subjectsShownMax),
-        ...row.subjects.filter(({ is }) => is === "node" || (is === "address" && isAlone)),
-      ],
-    };
-  }
-
-  /** The latest entries of a kind since that time, for merging the reports of several nodes about one cause. */
-  recent(kind: HistoryKind, since: WallMs): Recorded[] {
-    const found = this.#database
-      .query("SELECT key, body FROM entry WHERE at >= ? AND kind = ? ORDER BY at DESC LIMIT 20")
-      .all(since, kind) as { key: string; body: string }[];
-    return found.map(({ key, body }) => ({ key, ...(JSON.parse(body) as Omit<Recorded, "key">) }));
   }
 
   /** Records how many addresses of each pool are in use now. */
@@ -245,7 +194,11 @@ export class HistoryStore {
         "INSERT OR REPLACE INTO pool_use (pool, at, used) VALUES (?, ?, ?)",
       );
       for (const { pool, used } of uses) insert.run(pool, at, used);
-      this.#database.query("DELETE FROM pool_use WHERE at < ?").run(at - useMaxMs);
+      this.#database
+        .query(
+          "DELETE FROM pool_use WHERE at < (SELECT DISTINCT at FROM pool_use ORDER BY at DESC LIMIT 1 OFFSET ?)",
+        )
+        .run(limits.useSamples);
     })();
   }
 
@@ -256,19 +209,18 @@ export class HistoryStore {
       .all(pool) as UseSample[];
   }
 
-  #prune(now: WallMs): void {
-    const { entriesMax, ageMaxMs, isLasting } = this.#kept;
+  #prune(): void {
+    const { entriesMax, isLasting } = this.#kept;
     this.#untilPrune = pruneEvery;
-    this.#database.query("DELETE FROM entry WHERE at < ?").run(now - ageMaxMs);
     const removeUnshared = (condition: string, count: number): unknown =>
       this.#database
         .query(`DELETE FROM entry WHERE ${condition} AND key NOT IN (SELECT value FROM json_each(?))`)
         .run(count, JSON.stringify(this.sharedKeys()));
-    removeUnshared("id IN (SELECT id FROM entry ORDER BY at DESC, id DESC LIMIT -1 OFFSET ?)", entriesMax);
+    removeUnshared(`id IN (SELECT id FROM entry ${newestFirst} LIMIT -1 OFFSET ?)`, entriesMax);
     if (!isLasting)
       removeUnshared(
         "id <= (SELECT entry FROM subject ORDER BY entry DESC LIMIT 1 OFFSET ?)",
-        memorySubjectsMax,
+        limits.memorySubjects,
       );
   }
 
@@ -280,32 +232,12 @@ export class HistoryStore {
       this.#database.close();
       throw new Error(`the file is of a newer release: version ${version}, known up to ${steps.length}`);
     }
-    for (const [index, step] of steps.entries()) {
-      if (index < version) continue;
-      this.#database.transaction(() => {
-        this.#database.exec(step);
-        this.#database.exec(`PRAGMA user_version = ${index + 1}`);
-      })();
-    }
+    const upgrade = `${steps.slice(version).join("\n")} PRAGMA user_version = ${steps.length}`;
+    if (version < steps.length) this.#database.transaction(() => this.#database.exec(upgrade))();
   }
 }
 
-/** Service names are sorted in the index: a range covers all Services of a namespace. */
-function ownServices(namespaces: readonly string[]): string {
-  return `(${namespaces.map(() => "(name >= ? AND name < ?)").join(" OR ") || "FALSE"})`;
-}
-
-/**
- * Returns the key range of a namespace's Services, such as "service:shop/" to "service:shop0". The 0 follows the slash
- * in ASCII.
- */
-function servicesOf(namespace: string): [string, string] {
-  return [`service:${namespace}/`, `service:${namespace}0`];
-}
-
-function subjectText({ is, name }: HistorySubject): string {
-  return `${is}:${name}`.toLowerCase();
-}
+const editKinds = [...kindsIn("configuration"), ...kindsIn("actions")].map((kind) => `'${kind}'`).join();
 
 /**
  * Opens the history in the file, or in memory if there is no file or it cannot be used: the controller works without a

@@ -4,10 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { HistoryQuery } from "#core/report/mod.ts";
-import { HistoryStore, type Recorded } from "./store.ts";
+import { about, type Entry } from "./entry.ts";
+import { HistoryStore } from "./store.ts";
 
 const all: HistoryQuery = { search: "", group: "all", page: 1, pageSize: 50 };
-const entry = (at: number, more: Partial<Recorded> = {}): Recorded => ({
+const entry = (at: number, more: Partial<Entry> = {}): Entry => ({
   key: `entry-${at}`,
   kind: "allocated",
   at,
@@ -28,56 +29,35 @@ describe("HistoryStore", () => {
 
   test("a file survives a restart; the latest entry comes first", () => {
     const first = new HistoryStore(file);
-    for (const at of [1, 3, 2]) first.add(entry(at));
+    for (const at of [1, 3, 2]) first.add([entry(at)]);
     first.close();
     const found = new HistoryStore(file).query(all);
     expect(found.rows.map(({ at }) => at)).toEqual([3, 2, 1]);
     expect(found.kept.isLasting).toBe(true);
   });
 
-  test("in memory a burst is built when it is read, and only as much of it as is kept", () => {
-    const store = new HistoryStore(undefined, { entriesMax: 3, ageMaxMs: 1_000 });
-    const built: number[] = [];
-    const build = (at: number): Recorded => {
-      built.push(at);
-      return entry(at);
-    };
-    store.addWhenRead([1, 2], build);
-    store.addWhenRead([3, 4], build);
-    expect(built).toEqual([]);
-    for (const _ of ["first", "again"]) expect(store.query(all).rows.map(({ at }) => at)).toEqual([4, 3, 2]);
-    expect(built).toEqual([2, 3, 4]);
-  });
-
   test("of entries about thousands of Services, memory keeps the latest and a file all", () => {
     const subjects = Array.from({ length: 5_000 }, (_, at) => ({ is: "service", name: `shop/web-${at}` }));
     const oldest = [undefined, file].map((place) => {
       const store = new HistoryStore(place);
-      for (let at = 1; at <= 14; at++) store.add(entry(at, { subjects }));
+      for (let at = 1; at <= 14; at++) store.add([entry(at, { subjects, count: subjects.length })]);
       return store.query(all).rows.at(-1).at;
     });
     expect(oldest).toEqual([3, 1]);
   });
 
-  test("a file gets a burst at once", () => {
-    const first = new HistoryStore(file);
-    first.addWhenRead([1], entry);
-    first.close();
-    expect(new HistoryStore(file).query(all).total).toBe(1);
-  });
-
   test("an entry that grows replaces its earlier version", () => {
     const store = new HistoryStore(undefined);
-    store.add(entry(1, { key: "a" }));
-    store.add(entry(2, { key: "a", count: 7 }));
+    store.add([entry(1, { key: "a" })]);
+    store.add([entry(2, { key: "a", count: 7 })]);
     expect(store.query(all).rows).toMatchObject([{ at: 2, count: 7 }]);
   });
 
   test("is filtered by group, object, part of a name and time, and comes in pages", () => {
     const store = new HistoryStore(undefined);
-    store.add(entry(1));
-    store.add(entry(2, { kind: "moved", subjects: [{ is: "node", name: "node1" }] }));
-    store.add(entry(3, { subjects: [{ is: "service", name: "shop/web-2" }] }));
+    store.add([entry(1)]);
+    store.add([entry(2, { kind: "moved", subjects: [{ is: "node", name: "node1" }] })]);
+    store.add([entry(3, { subjects: [{ is: "service", name: "shop/web-2" }] })]);
     const times = (query: Partial<HistoryQuery>) =>
       store.query({ ...all, ...query }).rows.map(({ at }) => at);
     expect(times({ group: "announcements" })).toEqual([2]);
@@ -95,35 +75,38 @@ describe("HistoryStore", () => {
 
   test("a user of one namespace sees its Services, and no others in the same entry", () => {
     const store = new HistoryStore(undefined);
-    const service = (name: string) => ({ is: "service", name }) as const;
-    const subjects = [
-      { is: "node", name: "node1" } as const,
-      { is: "address", name: "192.0.2.1" } as const,
-      ...["shop/a", "shop-2/b", "ops/c", "shop/d"].map(service),
-    ];
-    store.add(entry(1, { kind: "moved", count: 4, subjects, from: "node1" }));
-    store.add(entry(2, { subjects: [service("ops/c")] }));
+    const members = ["shop/a", "shop-2/b", "ops/c", "shop/d"].map((name, at) => ({
+      address: `10.0.0.${at}`,
+      services: [name],
+    }));
+    store.add([entry(1, { kind: "moved", ...about(members, ["node1"]), from: "node1" })]);
+    store.add([entry(2, { subjects: [{ is: "service", name: "ops/c" }] })]);
     const { rows, total } = store.query({ ...all, namespaces: ["shop"] });
     expect(total).toBe(1);
     expect(rows[0]).toMatchObject({ count: 2, from: "node1" });
-    expect(rows[0]?.subjects.map(({ name }) => name)).toEqual(["shop/a", "shop/d", "node1"]);
+    expect(rows[0]?.subjects.map(({ name }) => name)).toEqual([
+      "node1",
+      "10.0.0.0",
+      "shop/a",
+      "10.0.0.3",
+      "shop/d",
+    ]);
     expect(store.query({ ...all, namespaces: [] }).total).toBe(0);
   });
 
-  test("keeps to its limits of number and age", () => {
-    const store = new HistoryStore(undefined, { entriesMax: 100, ageMaxMs: 1_000 });
-    for (let at = 1; at <= 1_000; at++) store.add(entry(at));
-    expect(store.query(all).total).toBeLessThan(301);
-    for (let at = 10_001; at <= 10_200; at++) store.add(entry(at));
-    expect(store.query({ ...all, pageSize: 1_000 }).rows.at(-1)?.at).toBeGreaterThan(10_000);
+  test("keeps to its limit of entries, whatever their age", () => {
+    const store = new HistoryStore(undefined, 100);
+    for (let at = 1; at <= 1_000; at++) store.add([entry(at * 86_400_000)]);
+    expect(store.query(all).total).toBeWithin(100, 301);
   });
 
   test("a file of the first release is upgraded and keeps its entries", () => {
     const first = new HistoryStore(file);
-    first.add(entry(1));
+    first.add([entry(1)]);
     first.close();
     const older = new Database(file);
-    older.exec("DROP TABLE pool_use; PRAGMA user_version = 1");
+    older.exec(`DROP TABLE pool_use; DROP INDEX entry_order; ALTER TABLE entry DROP era; ALTER TABLE entry DROP alike;
+      PRAGMA user_version = 1`);
     older.close();
     const store = new HistoryStore(file);
     store.addUse(5, [{ pool: "first", used: 7 }]);

@@ -18,7 +18,7 @@ export async function readIncidents({
   const now = Math.round((await serverClock()).now());
   const leader = lease && {
     holder: readLease(lease).holder,
-    until: hasLeader(lease, now) ? Infinity : Date.parse(readLease(lease).renewTime) || 0,
+    until: hasLeader(lease, now) ? Infinity : Math.min(now, Date.parse(readLease(lease).renewTime) || 0),
   };
   return { record: decode(text, leader), now };
 }

@@ -1,4 +1,4 @@
-import { Deadline } from "#clock/mod.ts";
+import { Deadline, momentOf } from "#clock/mod.ts";
 import { hasStoppedPolling, type StateChanges } from "#core/cluster/mod.ts";
 import {
   emptyRecord,
@@ -8,7 +8,7 @@ import {
   observeEveryMs,
   visibilityOf,
 } from "#core/incidents/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type WallMs, WallOffset } from "#core/time/mod.ts";
 import { hasCode } from "#k8s/mod.ts";
 import type { Context, Spawning } from "../context.ts";
 import type { Leadership } from "../leader/leadership.ts";
@@ -25,7 +25,8 @@ const unwrittenMs = 15_000;
  * cluster, so that a standby misses nothing when the leader dies. Only the leader writes the record.
  */
 export class IncidentRecorder {
-  readonly #observer = new Observer();
+  #observer = new Observer();
+  readonly #wallOffset = new WallOffset();
   readonly #observing: Deadline;
   readonly #sync: RecordSync;
   readonly #listeners: (() => void)[] = [];
@@ -34,7 +35,7 @@ export class IncidentRecorder {
   #observedAt: WallMs = 0;
   /** This is set while at least half of the speakers are unreachable, and says whether the API server has answered since. */
   #isolationCheck: { isAnswered: boolean } | undefined;
-  #written: { record: IncidentRecord; text?: string } = { record: emptyRecord };
+  #written: { record?: IncidentRecord; text?: string } = { record: emptyRecord };
 
   /** `earlier` is the {@link closedRecord} of a recorder that has failed in this process. */
   constructor(
@@ -79,7 +80,7 @@ export class IncidentRecorder {
 
   /** Stores until when this controller has observed. Call it at shutdown. */
   async flush(): Promise<void> {
-    this.#written = { ...this.#written, record: emptyRecord };
+    this.#written.record = undefined;
     if (this.isStoring && this.leadership.leads && !this.storeError) await this.#sync.now();
   }
 
@@ -90,9 +91,9 @@ export class IncidentRecorder {
   }
 
   #observe(): void {
-    const { loop, clock } = this.context;
+    const { loop } = this.context;
+    const now = this.#now();
     const observer = this.#observer;
-    const now = Math.round(clock.now());
     if (visibilityOf(loop.state) !== "doubtful") this.#isolationCheck = undefined;
     const isNewCheck = !this.#isolationCheck && visibilityOf(loop.state) === "doubtful";
     if (isNewCheck) this.context.spawn(this.#askApiServer());
@@ -101,6 +102,25 @@ export class IncidentRecorder {
     this.#observedAt = now;
     this.#observing.within(isNewCheck || observer.isWaiting ? observeGapMs : observeEveryMs);
     this.#publish();
+  }
+
+  /**
+   * Reads the wall clock. No span may cross a step of that clock, so a new observer then takes over. A standby starts again from the stored
+   * record, because it would otherwise have each outage twice: by its own wrong clock, and by the leader's.
+   */
+  #now(): WallMs {
+    const { clock, loop } = this.context;
+    const moment = momentOf(clock);
+    const now = Math.round(moment.wallMs);
+    if (this.#wallOffset.follow(moment) === 0) return now;
+    const isKept = this.leadership.leads || !this.isStoring || this.storeError !== undefined;
+    const earlier = isKept ? this.closedRecord() : emptyRecord;
+    this.#observer = new Observer(now);
+    this.#observer.learn(earlier, now);
+    if (!isKept) this.#written = { record: emptyRecord };
+    loop.send({ type: "tick" });
+    this.#syncSoon();
+    return now;
   }
 
   async #askApiServer(): Promise<void> {
@@ -129,30 +149,32 @@ export class IncidentRecorder {
   }
 
   async #readAndWrite(): Promise<void> {
-    const { client, namespace, clock } = this.context;
+    const { client, namespace } = this.context;
     const { leadership } = this;
     const { text: found, resourceVersion } = await incidentsFormat.read(client, namespace);
-    if (found !== this.#written.text) this.#learn(found);
+    const now = this.#now();
+    if (found !== this.#written.text) this.#learn(found, now);
     const { record } = this;
     if (this.context.signal.aborted) return;
     if (leadership.leads && record !== this.#written.record) {
-      const text = encode(record, Math.round(clock.now()), leadership.holders.own);
+      const text = encode(record, now, leadership.holders.own);
       this.#sync.beginWrite();
       await incidentsFormat.write(leadership.client, namespace, { text, resourceVersion });
       this.#written = { record, text };
     }
   }
 
-  #learn(text: string | undefined): void {
-    const { log, clock } = this.context;
+  #learn(text: string | undefined, now: WallMs): void {
     const { other } = this.leadership.holders;
+    // The other controller's clock may have been set ahead after its last write.
+    const leader = other && { holder: other.holder, until: Math.min(other.renewedAt, now) - unwrittenMs };
     try {
-      this.#observer.learn(
-        decode(text, other && { holder: other.holder, until: other.renewedAt - unwrittenMs }),
-        clock.now(),
-      );
+      this.#observer.learn(decode(text, leader), now);
     } catch (error) {
-      log.warn("the stored incidents are unreadable, and will be replaced", { error: String(error) });
+      this.context.log.warn("the stored incidents are unreadable, and will be replaced", {
+        error: String(error),
+      });
+      this.#written.record = undefined;
     }
     this.#publish();
   }

@@ -221,3 +221,25 @@ test("an outage names the cause that followed its first", async () => {
     { code: "announce.no-endpoints", later: [{ code: "lint.pool-unadvertised" }] },
   ]);
 });
+
+test.each([-9 * 3_600_000, 396 * 86_400_000])(
+  "after a step of the clock by %d ms, earlier outages stay and later ones are recorded",
+  async (stepMs) => {
+    clock.setWall(Date.UTC(2030, 0));
+    const controller = await start();
+    await outage(30, controller);
+    clock.setWall(stepMs);
+    await pass(12);
+    await outage(20, controller);
+    const { outages, faults } = decode((await incidentsFormat.read(api.client, namespace)).text);
+    const seconds = outages.map(({ startedAt, endedAt }) => 10 * Math.round((endedAt - startedAt) / 10_000));
+    expect([seconds.sort(), faults]).toEqual([[20, 30], []]);
+  },
+);
+
+test("a damaged record is replaced although nothing has changed", async () => {
+  const controller = await start();
+  await incidentsFormat.write(api.client, namespace, { text: "AAAA" });
+  await controller.recorder.flush();
+  expect(decode((await incidentsFormat.read(api.client, namespace)).text).observed).toHaveLength(1);
+});

@@ -33,7 +33,7 @@ export const incidentsFormat: RecordFormat<typeof storedSchema> = new RecordForm
 export function encode(record: IncidentRecord, at: WallMs, by: string | undefined): string {
   const ended = withStoredReasons(endedAt(record, at));
   const count = Math.min(limits.outages, record.outages.length + (record.planned?.length ?? 0));
-  return incidentsFormat.encode(count, (most) => ({ at, by, ...trimmed(ended, at, most) }));
+  return incidentsFormat.encode(count, (outagesMax) => ({ at, by, ...trimmed(ended, at, { outagesMax }) }));
 }
 
 /**

@@ -4,7 +4,7 @@ import { type Connection, resources } from "#k8s/mod.ts";
 import { ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { runController } from "../controller.ts";
 import { EventLoop } from "../event_loop.ts";
-import { historyFormat } from "../history/mod.ts";
+import { olderFormat, recentFormat } from "../history/mod.ts";
 import { incidentsFormat } from "../incidents/mod.ts";
 import type { ControllerOptions } from "../options.ts";
 import { parsePublishedReports, reportsAnnotation } from "../reading/published_reports.ts";
@@ -17,7 +17,7 @@ export async function runningController(options: Partial<ControllerOptions> = {}
   const pool = configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.9"] });
   client.put(resources.ipAddressPools, { ...pool });
   client.put(resources.l2Advertisements, { ...configOf("L2Advertisement", "lan", {}) });
-  for (const { configMap: name } of [incidentsFormat, historyFormat])
+  for (const { configMap: name } of [incidentsFormat, recentFormat, olderFormat])
     client.put(resources.configMaps, { metadata: { name, namespace } });
   const connection: Partial<Connection> = { client, namespace, ask: async () => {} };
   const sending = spyOn(EventLoop.prototype, "send");

@@ -10,7 +10,7 @@ export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
-export { packedEntry, RecentHistory } from "./history_entries.ts";
+export { packedEntry, recordedWithinMs, withRecentHistory } from "./history_entries.ts";
 export { subnetLeftBy } from "./lossy_cards.ts";
 export { podLosses } from "./lost_pods.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";

@@ -3,6 +3,8 @@ import type { SpeakerState } from "./shapes/mod.ts";
 
 /** Clocks that differ by less than this count as equal. */
 const toleranceMs = 500;
+/** If a converted time no longer fits its age by this much, the controller's clock has been set. */
+const setMs = 5_000;
 
 /**
  * Converts the times in one speaker's reports to the controller's clock: when the speaker started, and when it could not reach
@@ -24,12 +26,15 @@ export class ReportTimes {
     this.#known = new Map();
     const own = (at: WallMs, ageMs = reportedAt - at): WallMs => {
       const byAge = Math.round(ownNow - ageMs);
-      return this.#known.getOrInsert(at, before.get(at) ?? (Math.abs(byAge - at) > toleranceMs ? byAge : at));
+      const known = before.get(at) ?? Infinity;
+      const converted = Math.abs(byAge - at) > toleranceMs ? byAge : at;
+      return this.#known.getOrInsert(at, Math.abs(byAge - known) < setMs ? known : converted);
     };
     return {
       ...report,
       ...(Math.abs(this.#offsetMs) > toleranceMs && shiftedTimes(report, this.#offsetMs)),
       clockOffsetMs: this.#offsetMs,
+      process: startedAt,
       startedAt: own(startedAt, startedMsAgo),
       absences: absences?.map((each) => ({
         ...each,
@@ -38,6 +43,21 @@ export class ReportTimes {
       })),
     };
   }
+}
+
+/** Returns a converted report as it reads after the controller's clock has been set ahead by that time. */
+export function shiftedReport(report: SpeakerState, byMs: number): SpeakerState {
+  const { startedAt, absences, clockOffsetMs = 0 } = report;
+  return {
+    ...{ ...report, ...shiftedTimes(report, byMs) },
+    clockOffsetMs: clockOffsetMs + byMs,
+    startedAt: startedAt + byMs,
+    absences: absences?.map((each) => ({
+      ...each,
+      startedAt: each.startedAt + byMs,
+      endedAt: each.endedAt && each.endedAt + byMs,
+    })),
+  };
 }
 
 /** The speaker moves these times when its clock is set, so the present offset applies to them. */

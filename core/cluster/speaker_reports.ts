@@ -9,6 +9,7 @@ import { AnnouncerIndex } from "./announcers.ts";
 import { egressFaultsSince } from "./egress_faults.ts";
 import { MoveHistory } from "./move_history.ts";
 import type { OwnPod } from "./own_pods.ts";
+import { shiftedReport } from "./report_times.ts";
 import type { ReportedChanges } from "./reported_rows.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { significantFields } from "./significant_fields.ts";
@@ -106,6 +107,21 @@ export class SpeakerReports {
     this.measured.changed();
   }
 
+  /** Keeps the ages of all times when the controller's clock has been set. */
+  shift(byMs: number): void {
+    this.#moves.shift(byMs);
+    for (const speaker of this.all()) {
+      const { node, pod, addedAt, lastSeen, silent } = speaker;
+      const state = speaker.state && shiftedReport(speaker.state, byMs);
+      if (state && this.announcers.stateOf(node) === speaker.state) this.announcers.set(node, state);
+      this.#speakers.put(pod.name, {
+        ...{ ...speaker, state, addedAt: addedAt + byMs },
+        lastSeen: lastSeen && lastSeen + byMs,
+        silent: silent && { ...silent, at: silent.at + byMs },
+      });
+    }
+  }
+
   apply(event: ReportEvent, now: Instant): ReportedChanges & { areFactsChanged: boolean } {
     const before = this.#speakers.get(event.pod);
     const after = speakerAfter(before, event, now);
@@ -116,7 +132,7 @@ export class SpeakerReports {
     const areFactsChanged = !isEqual(factsOf(before), factsOf(after));
     if (current && current !== previous) {
       const added = new Set(current.moves).difference(new Set(before?.state?.moves));
-      this.moves.add(Array.from(added, (move) => ({ ...move, at: move.at + (current.clockOffsetMs ?? 0) })));
+      this.moves.add(current, [...added]);
       this.traffic.add(before?.state, current);
       return { ...this.announcers.set(current.node, current), areFactsChanged };
     }

@@ -21,7 +21,7 @@ import {
 import type { IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { Cell, Index, Table } from "#core/table/mod.ts";
-import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
+import { type Moment, type SteadyMs, type WallMs, WallOffset } from "#core/time/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./events.ts";
@@ -72,6 +72,8 @@ export interface ServiceRecord extends PodHistory {
   /** Orders the Services by when they got their status. */
   order: number;
 }
+
+const recordTimes = ["since", "addressesSince", "ownSince", "startsAt", "selectorChangedAt"] as const;
 
 /** All Services and their allocation decisions, in the same order. */
 interface SettledServices {
@@ -203,6 +205,7 @@ export class ClusterState {
   readonly #latest = new Table<LatestEvent>();
   readonly #settled = new Cell<Partial<SettledServices>>({}, Object.is);
   readonly #moments: Moments;
+  readonly #wallOffset = new WallOffset();
   #statusChanges = 0;
   /** The time of the last event. */
   now: Moment;
@@ -312,6 +315,7 @@ export class ClusterState {
   apply(event: ClusterEvent, now: Moment): StateChanges {
     this.now = now;
     this.#moments.advance(now.wallMs);
+    this.#shiftTimes(this.#wallOffset.follow(now));
     if (this.allocations.nextDeadline() <= now.steadyMs) this.#index.changed();
     for (const at of this.#ticks) if (at <= now.steadyMs) this.#ticks.delete(at);
     const due = this.allocations.tick(now.steadyMs);
@@ -346,6 +350,19 @@ export class ClusterState {
     for (const event of [...this.#asEvents(), { type: "role", role: "leader" } as const, ...events])
       copy.apply(event, this.now);
     return copy;
+  }
+
+  /** When the wall clock has been set, the times that this state has taken from it keep their ages, so no grace period stops or ends. */
+  #shiftTimes(byMs: number): void {
+    if (byMs === 0) return;
+    for (const record of this.#services.values())
+      for (const field of recordTimes) if (record[field] !== undefined) record[field] += byMs;
+    for (const service of [...this.ownServices.keys()]) this.ownServices.touch(service);
+    for (const [address, since] of [...this.contested]) this.contested.put(address, since + byMs);
+    for (const [node, verdict] of [...this.nodeVerdicts])
+      this.nodeVerdicts.put(node, { ...verdict, since: verdict.since + byMs });
+    this.speakers.shift(byMs);
+    this.#index.changed();
   }
 
   /** An exception may leave the indexes of the reports half updated, so they are emptied. Allocations are not affected. */

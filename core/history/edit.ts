@@ -17,8 +17,8 @@ export interface Written extends Annotated {
   readonly ports?: ServiceView["ports"];
 }
 
-/** The length limit of the JSON of all fields of one change. */
-const lengthMax = 8_192;
+/** The length limit of the JSON of all fields of one change. A tenant's edits of its Services must not fill the stored history. */
+const lengthMax = { service: 1_024, other: 8_192 };
 const fieldsMax = 100;
 const notStored = "(not stored)";
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
@@ -33,7 +33,7 @@ export function editOf(
   const earlier = before && { ...before, type: after?.type };
   const fields = differences([], partOf(object.kind, earlier), partOf(object.kind, after));
   if (fields.length === 0 && before && after) return undefined;
-  let left = lengthMax;
+  let left = object.kind === "Service" ? lengthMax.service : lengthMax.other;
   const kept: EditedField[] = [];
   for (const field of fields.slice(0, fieldsMax)) {
     const isSecret = field.path.join(".") === "spec.password";
@@ -46,7 +46,7 @@ export function editOf(
   return { object, fields: kept, ...(kept.length < fields.length && { more: fields.length - kept.length }) };
 }
 
-export function withheld({ path, before, after }: EditedField, why: "password" | "size"): EditedField {
+function withheld({ path, before, after }: EditedField, why: "password" | "size"): EditedField {
   const hide = (value: unknown) => (value === undefined ? undefined : notStored);
   return { path, before: hide(before), after: hide(after), withheld: why };
 }

@@ -6,5 +6,5 @@
  * undoOf({ kind: "changed", edit }); // { what: "patch", target, patch }
  * ```
  */
-export { type Edit, editKind, editOf, fieldLines, isOverlapping, type Written, withheld } from "./edit.ts";
+export { type Edit, editKind, editOf, fieldLines, isOverlapping, type Written } from "./edit.ts";
 export { undoOf } from "./undo.ts";

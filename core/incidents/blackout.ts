@@ -6,7 +6,7 @@
 import { type ClusterState, isMajority } from "#core/cluster/mod.ts";
 import { serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { expectedSpeakers } from "./outage_evidence.ts";
+import { createdAtOf, expectedSpeakers } from "./outage_evidence.ts";
 import type { Fault, IncidentRecord } from "./record.ts";
 
 /** An update replaces the only controller and a few speakers within this time, so a shorter gap is no blackout. */
@@ -63,7 +63,7 @@ export class BlackoutWatch {
     return {
       faults: [{ kind: "split", blackout: this.#kind, nodes, startedAt, endedAt }],
       outages: (isPowerCut ? [...serviceVerdicts(state)] : []).flatMap(([service, { health, phase }]) =>
-        health && !phase && (state.allocations.view(service)?.creationTimestampMs ?? 0) < startedAt
+        health && !phase && createdAtOf(state, service) < startedAt
           ? { service, ...times, isOpen: health === "down" || undefined, code: "all-off", about: "Cluster/" }
           : [],
       ),

@@ -7,6 +7,7 @@ import { reason } from "#core/reason/mod.ts";
 import { isIngressService, isOnOtherCard, timeoutsAfterDeath, unseenLossSeconds } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { movesDuring, type NodeFaults } from "./node_faults.ts";
+import { createdAtOf } from "./outage_evidence.ts";
 import { type Fault, nodeOf, type Outage } from "./record.ts";
 
 /** An absence begins with the last heartbeat, which came at most this long before the fault. */
@@ -31,7 +32,7 @@ const noticedAfterMs: Readonly<Record<string, readonly [least: number, most: num
 export function servicesOnlyOn(state: ClusterState, node: string, since: WallMs): string[] {
   return [...state.groups.services()].filter((service) => {
     const { endpoints = [] } = state.services.get(service) ?? {};
-    const isOlder = (state.allocations.view(service)?.creationTimestampMs ?? 0) < since;
+    const isOlder = createdAtOf(state, service) < since;
     return isOlder && endpoints.length > 0 && endpoints.every(({ nodeName }) => nodeName === node);
   });
 }
@@ -43,9 +44,7 @@ export function unseenIngressOutages(
   now: WallMs,
 ): Outage[] {
   const ingresses = [...state.groups.services()].filter(
-    (service) =>
-      isIngressService(state, service) &&
-      (state.allocations.view(service)?.creationTimestampMs ?? 0) < startedAt,
+    (service) => isIngressService(state, service) && createdAtOf(state, service) < startedAt,
   );
   const seconds = ingresses.length > 0 ? unseenLossSeconds(state, node) : 0;
   if (seconds === 0) return [];

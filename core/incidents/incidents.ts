@@ -87,13 +87,21 @@ export function incidentsOf(record: IncidentRecord, query: PastQuery & Partial<I
     .flatMap((incident) => {
       if (service === undefined) return incident;
       const outages = incident.outages.filter((outage) => isOfQueried(outage, query));
-      return outages.length > 0 ? { ...incident, outages } : [];
+      return outages.length > 0 ? withOnly(incident, outages) : [];
     });
   if (!query.isWorstFirst) return found;
   return found
     .map((each) => [each, harmOf(each)] as const)
     .sort((a, b) => b[1] - a[1] || 0)
     .map(([each]) => each);
+}
+
+/** For one Service, an incident lasts as long as that Service's outages. */
+function withOnly(incident: Incident, outages: OutageRow[]): Incident {
+  const spans = outages.map(({ startedAt, endedAt = Infinity, isOpen }) => ({ startedAt, endedAt, isOpen }));
+  const { endedAt, isOpen } = lastOf(spans);
+  const startedAt = Math.min(...spans.map((each) => each.startedAt));
+  return { ...incident, ...shown({ startedAt, endedAt, isOpen }), outages };
 }
 
 function kindOf({ isMaintenance, outages }: Incident): IncidentQuery["kind"] {

@@ -9,9 +9,10 @@
  */
 export { availabilityOf, upSharesOf } from "./availability.ts";
 export { incidentsOf, lengthOf } from "./incidents.ts";
+export { withoutSymptoms } from "./joint_faults.ts";
 export { wasIsolated } from "./node_faults.ts";
 export { Observer, observeEveryMs } from "./observer.ts";
-export { visibilityOf } from "./outage_evidence.ts";
+export { createdAtOf, isServicesOwn, visibilityOf } from "./outage_evidence.ts";
 export { isForecastCode, withPreventable } from "./prevention.ts";
 export {
   emptyRecord,

@@ -7,10 +7,10 @@
  * (core/cluster/quorum.ts). If nodes report each other and neither side has a quorum, the network was split. The header of
  * core/cluster/node_verdicts.ts says how this module relates to the others that decide about a dead node.
  */
-import type { Absence, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
+import type { Absence, ClusterState, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import { pastQuorum } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Fault, type IncidentRecord, limits, namedAddresses, placeOf } from "./record.ts";
+import { type Fault, type IncidentRecord, namedAddresses, placeOf } from "./record.ts";
 import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
 
 /** The reports of all speakers about one fault arrive within this time. */
@@ -40,12 +40,14 @@ export interface NodeFaults {
 
 /**
  * Finds the faults in the speakers' current reports. `known` has the faults that were found earlier. A node's reports from the
- * time of its own known fault are ignored, because the speakers that contradicted them may have restarted since.
+ * time of its own known fault are ignored, because the speakers that contradicted them may have restarted since. So are the reports
+ * that ended before `since`.
  */
 export function nodeFaults(
   reports: readonly SpeakerState[],
   known: readonly Fault[],
   now: WallMs,
+  since: WallMs = -Infinity,
 ): NodeFaults {
   const settled = known.filter(({ kind, endedAt, isOpen }) =>
     kind === "split" ? now - endedAt > lateReportMs && !isOpen : kind !== "not-delivering",
@@ -55,8 +57,7 @@ export function nodeFaults(
     return absences
       .map((absence): FailureReport => ({ ...absence, endedAt: absence.endedAt ?? Infinity, reporter }))
       .filter(
-        ({ startedAt, endedAt }) =>
-          now - endedAt < limits.ageMs / 2 && !own.some((fault) => beganWithin(fault, startedAt)),
+        ({ startedAt, endedAt }) => endedAt >= since && !own.some((fault) => beganWithin(fault, startedAt)),
       );
   });
   const suspected = chainsBy(failureReports, ({ node }) => node).map(
@@ -199,21 +200,25 @@ export function withEarlierMoves(fault: Fault, earlier: readonly Fault[]): Fault
 
 /**
  * Whether a speaker was isolated when it reported a move of an address, so that the move happened only in its own view. That is
- * the case if it had lost a node for which the record has no fault, or none yet. `from` is the node that the address left. Just
- * after its return, an isolated speaker also reports that it gives back addresses that it never really had.
+ * the case if it had lost a node for which the record has no fault, or none yet. Just after its return, an isolated speaker also
+ * reports that it gives back addresses that it never really had. And if the new node has missed the speaker, that node reports the move.
  */
 export function wasIsolated(
   { faults }: IncidentRecord,
-  report: SpeakerState | undefined,
-  reportedAt: WallMs,
-  from?: string,
+  { speakers }: ClusterState,
+  reporter: string,
+  { at, from, to = "" }: Pick<HistoryEntry, "at" | "from" | "to">,
 ): boolean {
-  const at = reportedAt + (report?.clockOffsetMs ?? 0);
-  return (report?.absences ?? []).some(
-    ({ node, startedAt, endedAt = Infinity }) =>
-      covers({ startedAt, endedAt }, at, 0, from === report?.node ? reportsArriveWithinMs : 0) &&
-      !faults.some(
-        (fault) => fault.kind !== "split" && fault.nodes[0] === node && beganWithin(fault, startedAt),
-      ),
+  const absencesOf = (node: string, afterMs: number): Absence[] =>
+    (speakers.announcers.stateOf(node)?.absences ?? []).filter(({ startedAt, endedAt = Infinity }) =>
+      covers({ startedAt, endedAt }, at, 0, afterMs),
+    );
+  const isFault = ({ node, startedAt }: Absence): boolean =>
+    faults.some(
+      (fault) => fault.kind !== "split" && fault.nodes[0] === node && beganWithin(fault, startedAt),
+    );
+  return (
+    !absencesOf(reporter, from === reporter ? reportsArriveWithinMs : 0).every(isFault) ||
+    absencesOf(to, 0).some(({ node }) => node === reporter)
   );
 }

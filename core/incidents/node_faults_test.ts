@@ -45,9 +45,21 @@ test("a fault that the controller has seen decides between two nodes, and outlas
   expect(brief(recordOf(reportsOf({ a: "", b: "a" }), faults))).toEqual([]);
 });
 
+const stateOf = (reports) => ({
+  speakers: { announcers: { stateOf: (name: string) => reports.find(({ node }) => node === name) } },
+});
+
+test("a node's own report of a move does not count if the new node has missed it, and so reports the move itself", () => {
+  const reports = reportsOf({ a: "b", b: "", c: "" });
+  const isDropped = (to: string) =>
+    wasIsolated(recordOf([]), stateOf(reports), "b", { at: 101_000, from: "b", to });
+  expect(["a", "c"].map(isDropped)).toEqual([true, false]);
+});
+
 test("only the speaker that was cut off is not believed, and only for that time", () => {
   const reports = reportsOf({ a: "b", b: "ac", c: "b" });
-  const at = (ms: number) => reports.map((report) => wasIsolated(recordOf(reports), report, ms));
+  const at = (at: number) =>
+    reports.map(({ node }) => wasIsolated(recordOf(reports), stateOf(reports), node, { at }));
   expect([at(101_000), at(141_000)]).toEqual([
     [false, true, false],
     [false, false, false],

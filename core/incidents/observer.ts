@@ -13,7 +13,7 @@ import { deliveryFaults } from "./delivery_faults.ts";
 import { failoverOutages, heartbeatMs, servicesOnlyOn, unseenIngressOutages } from "./fault_outages.ts";
 import { checkedWithinMs, FirstAnswers, newServiceMs } from "./first_answers.ts";
 import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withEarlierMoves } from "./node_faults.ts";
-import { causeOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
+import { causeOf, createdAtOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
 import { PlannedSpans } from "./planned.ts";
 import {
   emptyRecord,
@@ -89,9 +89,12 @@ export class Observer {
   /** When a running speaker was last unreadable. It may have announced its addresses until then. */
   #unsureAt: WallMs = 0;
 
+  /** `clockSetAt` is given if this observer takes over because the wall clock has been set. The record has what ended before. */
+  constructor(private readonly clockSetAt: WallMs = -Infinity) {}
+
   /** Merges entries into the record, such as those that another controller has stored. */
   learn(record: Partial<IncidentRecord>, now: WallMs): void {
-    this.#past = trimmed(merged(this.#past, record), now);
+    this.#past = trimmed(merged(this.#past, record), now, { observed: this.record.observed });
     this.record = merged(this.#past, this.#ongoing);
   }
 
@@ -121,7 +124,8 @@ export class Observer {
     if (now < this.#observesFrom) return;
     if (this.#ongoing === emptyRecord) {
       this.#observesFrom = now;
-      this.#blackout = new BlackoutWatch(now);
+      // After a step of the clock, all speakers would seem to have started since the last observation.
+      if (this.clockSetAt === -Infinity) this.#blackout = new BlackoutWatch(now);
       this.#firstAnswers = new FirstAnswers(this.record, now);
     }
     const boots = this.#newBoots(state, now);
@@ -130,7 +134,8 @@ export class Observer {
     if (blackout) this.learn(blackout, now);
     const reports = state.speakers.announcers.states();
     const before = this.#nodeFaults;
-    const { faults: absences, unreachableSpans } = nodeFaults(reports, this.record.faults, now);
+    const since = Math.max(this.clockSetAt, now - limits.ageMs / 2);
+    const { faults: absences, unreachableSpans } = nodeFaults(reports, this.record.faults, now, since);
     const faults = [...absences, ...deliveryFaults(state, before.faults, now)].map((fault) =>
       withEarlierMoves(fault, before.faults),
     );
@@ -307,7 +312,7 @@ export class Observer {
         service,
         isPartial: verdict.isPartial,
         isBeforeFirstAnswer: waitsSince === undefined ? undefined : true,
-        startedAt: Math.max(waitsSince ?? at, state.allocations.view(service)?.creationTimestampMs ?? 0),
+        startedAt: Math.max(waitsSince ?? at, createdAtOf(state, service)),
         startWithinMs: (waitsSince ?? at) === this.#observesFrom ? undefined : withinMs,
         endedAt: Infinity,
         ...cause,

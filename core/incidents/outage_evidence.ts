@@ -158,3 +158,9 @@ export function timeOf(
     return { at: seenAt, withinMs: lagMs.deliveryCheck };
   return { at: Math.round((after + since) / 2), withinMs: Math.round((since - after) / 2) + attemptMs };
 }
+
+/** When the Service was created. The result is 0 if that is unknown, as for a time that a wrong clock has put into the future. */
+export function createdAtOf({ allocations, now }: ClusterState, service: string): WallMs {
+  const { creationTimestampMs = 0 } = allocations.view(service) ?? {};
+  return creationTimestampMs > now.wallMs + lagMs.reports ? 0 : creationTimestampMs;
+}

@@ -12,7 +12,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import { type Chain, chains, chainsBy, covers, lastOf, type Span, spanOf } from "./spans.ts";
 
 /**
- * How much a record keeps: the age of entries, and the number of outages (in all, and for each Service), of planned spans, of
+ * How much a record keeps: the age of entries, in observed time, and the number of outages (in all, and for each Service), of planned spans, of
  * entries in each other list, of later causes of one outage, and of the addresses that one fault names.
  */
 export const limits = {
@@ -235,6 +235,22 @@ function latest(unknownTimes: IncidentRecord["unknownUntil"]): IncidentRecord["u
   return [...new Map(unknownTimes.toSorted((a, b) => a[1] - b[1]))];
 }
 
+/** The time before which entries are too old. Only observed time makes them older, so a clock that is set ahead deletes nothing. */
+function keptSince(observed: readonly Span[], now: WallMs): WallMs {
+  let leftMs = limits.ageMs;
+  for (const { startedAt, endedAt } of observed.toSorted((a, b) => b.startedAt - a.startedAt)) {
+    leftMs -= Math.max(0, Math.min(endedAt, now) - startedAt);
+    if (leftMs <= 0) return startedAt - leftMs;
+  }
+  return -Infinity;
+}
+
+interface Limiting {
+  readonly outagesMax?: number;
+  /** All observed time, if the record has only a part of it. */
+  readonly observed?: readonly Span[];
+}
+
 /**
  * Returns the record within its {@link limits}. Outages are kept round-robin by namespace and by Service, so a Service that flaps
  * displaces only its own outages. The time of a dropped outage becomes unknown.
@@ -242,9 +258,9 @@ function latest(unknownTimes: IncidentRecord["unknownUntil"]): IncidentRecord["u
 export function trimmed(
   record: IncidentRecord,
   now: WallMs,
-  outagesMax: number = limits.outages,
+  { outagesMax = limits.outages, observed = record.observed }: Limiting = {},
 ): IncidentRecord {
-  const since = now - limits.ageMs;
+  const since = keptSince(observed, now);
   const newest = <Item extends Span>(all: readonly Item[]): Item[] =>
     all.filter(({ endedAt }) => endedAt >= since).sort((a, b) => b.startedAt - a.startedAt);
   const byService = [...Map.groupBy(newest(record.outages), ({ service }) => service).values()];

@@ -61,10 +61,11 @@ describe("the limits", () => {
     expect(incidentsOf(record, { since: 0 })).toHaveLength(2);
   });
 
-  test("an outage is kept for 30 days", () => {
-    expect(
-      [9_000, 9_001].map((ms) => trimmed(recordOf({ outages: [old] }), limits.ageMs + ms).outages.length),
-    ).toEqual([1, 0]);
+  test("an outage is kept for 30 days of observed time, so a clock that is set ahead deletes nothing", () => {
+    const kept = (startedAt: number, now: number) =>
+      trimmed(recordOf({ outages: [old], observed: [{ startedAt, endedAt: Infinity }] }), now).outages.length;
+    expect([kept(0, limits.ageMs + 9_000), kept(0, limits.ageMs + 9_001)]).toEqual([1, 0]);
+    expect(kept(13 * limits.ageMs, 13 * limits.ageMs + 30_000)).toBe(1);
   });
 });
 

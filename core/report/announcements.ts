@@ -62,15 +62,6 @@ export function servicesBehind(
   );
 }
 
-/** The other nodes that send routes for these Services and should go on doing so; empty if one Service has none. */
-export function remainingSenders(state: ClusterState, node: string, services: ReadonlySet<string>): string[] {
-  const senders = Array.from(services, (service) => {
-    const expected = new Set(expectedRoutes(state, service).map((route) => route.node.name));
-    return routingNodes(state, service).filter((other) => other !== node && expected.has(other));
-  });
-  return senders.some(({ length }) => length === 0) ? [] : [...new Set(senders.flat())].sort(compareNames);
-}
-
 /** Where the Service should be announced and is not. */
 export function missingOf(state: ClusterState, service: string): MissingAnnouncement[] {
   const missing = state.basis ? [] : state.speakers.announcers.missingOf(service);

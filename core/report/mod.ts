@@ -16,7 +16,6 @@ export {
   answeringFor,
   isJustCreated,
   isWaitingInVain,
-  remainingSenders,
   servicesBehind,
 } from "./announcements.ts";
 export { avoidsDeadNodes, deadNodes } from "./dead_pods.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { announcement, configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { remainingSenders, whyUnannounced } from "./announcements.ts";
+import { whyUnannounced } from "./announcements.ts";
 import { electionOf } from "./expected.ts";
 import { explain } from "./explain.ts";
 import { issuesOf, lintFindings, networksOf } from "./findings.ts";
@@ -161,16 +161,6 @@ test("the lost sessions of a silent speaker are those of its node, with the node
   const annotations = { "metallb.io/bgp-peer-address": "198.51.100.7" };
   const { state } = clusterWith([peer]).node("node2", { annotations }).silence("node2");
   expect(sessionRows(state)).toMatchObject([{ node: "node2", address: "198.51.100.7", state: "Idle" }]);
-});
-
-test("remainingSenders() leaves out nodes that should withdraw too, and is empty if a Service has no other", () => {
-  const routes = [{ prefix: "192.0.2.0/32", services: [web], peers: ["tor"], since: 0 }];
-  const cluster = clusterWith([bgp, peer], nodes, { routes, sessions: [session()] })
-    .service("web")
-    .service("mail");
-  expect(remainingSenders(cluster.state, "node2", new Set([web]))).toEqual(["node1", "node3"]);
-  expect(remainingSenders(cluster.state, "node2", new Set([web, "default/mail"]))).toEqual([]);
-  expect(remainingSenders(cluster.configure(pool, peer).state, "node2", new Set([web]))).toEqual([]);
 });
 
 describe("servicePage()", () => {

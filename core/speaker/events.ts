@@ -34,7 +34,7 @@ export type SpeakerEvent =
   /** The speaker sends this event to its own parts, with the changes of the last "record-change" actions. */
   | { type: "addresses-changed"; changes: readonly AddressChange[] }
   /** The speaker sends this event to its own parts, before the first event after a jump of the wall clock. */
-  | { type: "clock-set" }
+  | { type: "clock-set"; byMs: number }
   // From the cluster
   /** Every cache is complete, and the configuration was sent. */
   | { type: "synced" }

@@ -94,7 +94,8 @@ export class Speaker {
     if (event.type === "drivers-stopped") this.#driversStopped(event);
     if (event.type === "tick" && !this.view.isStopped) this.#context.supervisor.tick(now.steadyMs);
     this.#distributeChanges();
-    if (this.#wallOffset.follow(now)) this.#handle({ type: "clock-set" });
+    const byMs = this.#wallOffset.follow(now);
+    if (byMs !== 0) this.#handle({ type: "clock-set", byMs });
     this.#retrySkipped(event);
     this.#handle(event);
     if (decidingEvents.has(event.type)) this.#decide(now.steadyMs);

@@ -37,13 +37,14 @@ const clockStepMs = 500;
 export class WallOffset {
   #offsetMs: number | undefined;
 
-  /** Returns whether the wall clock has been set since the last reading. */
-  follow({ wallMs, steadyMs }: Moment): boolean {
+  /** Returns by how many milliseconds the wall clock has been set ahead since the last reading, which is 0 if it has not been set. */
+  follow({ wallMs, steadyMs }: Moment): number {
     const offsetMs = wallMs - steadyMs;
     this.#offsetMs ??= offsetMs;
-    const wasSet = Math.abs(offsetMs - this.#offsetMs) > clockStepMs;
-    if (wasSet) this.#offsetMs = offsetMs;
-    return wasSet;
+    const stepMs = offsetMs - this.#offsetMs;
+    if (Math.abs(stepMs) <= clockStepMs) return 0;
+    this.#offsetMs = offsetMs;
+    return Math.round(stepMs);
   }
 
   toWall(at: SteadyMs, now: Moment): WallMs {

@@ -19,8 +19,8 @@ describe("the history", () => {
   });
 
   test("is on the page of a Service, for that Service", async () => {
-    expect(seen((await page("/services/shop/web-1")).html)).toContain("1,121 addresses");
-    expect(seen((await page("/services/billing/queue-3")).html)).not.toContain("1,121");
+    expect(seen((await page("/services/shop/web-1")).html)).toContain("Moved shop/web-1 node3");
+    expect(seen((await page("/services/billing/queue-3")).html)).not.toContain("Moved");
   });
 
   test("is available as JSON, and refuses invalid queries", async () => {

@@ -9,7 +9,6 @@ import { type HistoryFilter, historyPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
 const regionId = "history";
-const dayMs = 86_400_000;
 /** Selectable periods in hours; 0: all. */
 const periods = [0, 1, 24, 168, 720] as const;
 const groups = Object.keys(historyKinds) as HistoryGroup[];
@@ -22,7 +21,7 @@ export interface HistoryProps {
 }
 
 export function HistoryRegion({ history, query, nodes }: HistoryProps) {
-  const { entriesMax, ageMaxMs, isLasting, sharedEntriesMax } = history.kept;
+  const { entriesMax, isLasting, sharedEntriesMax } = history.kept;
   return (
     <div {...region(regionId, historyPath(query), ["history"])} class="stack">
       <ListToolbar
@@ -36,7 +35,6 @@ export function HistoryRegion({ history, query, nodes }: HistoryProps) {
         {t(isLasting ? "history.lasting" : sharedEntriesMax ? "history.shared" : "history.memory", {
           shared: sharedEntriesMax ?? 0,
           count: entriesMax,
-          days: Math.round(ageMaxMs / dayMs),
         })}
       </p>
     </div>

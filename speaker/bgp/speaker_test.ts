@@ -53,6 +53,7 @@ describe("BgpSpeaker", () => {
         peerASN: 64513,
         state: "Established",
         since: expect.any(Number),
+        period: expect.any(Number),
         uptimeMs: 5_000,
         holdTimeMs: 30_000,
         keepaliveTimeMs: 10_000,

@@ -58,6 +58,7 @@ export function sessionRow({
     state: session.state,
     since: wall(session.since),
     ...(session.downSince !== undefined && { downSince: wall(session.downSince) }),
+    period: Math.round(session.downSince ?? session.since),
     ...(session.state === "Established" && {
       uptimeMs: Math.round(clock.steady() - session.since),
     }),

@@ -114,7 +114,7 @@ const timed = [ring, interfaces, layer2, bfd, bgpKeepalives, ...features.timed()
 const loop = new Loop(clock, timed, [bfd, ring], (now) => {
   if (ring.core.isOverdue(now)) layer2.resume(now);
   const moment = { wallMs: clock.now(), steadyMs: now };
-  if (!wallOffset.follow(moment)) return;
+  if (wallOffset.follow(moment) === 0) return;
   facts.clockWasSet(moment);
   ring.clockWasSet(now);
 });

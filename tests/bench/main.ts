@@ -37,6 +37,11 @@ const benches: readonly Bench[] = [
     description: "10,000 Services on 3, 100 and 1,000 nodes: who announces",
     limitSeconds: 90,
   },
+  {
+    name: "history",
+    description: "the bytes that one change writes to the stored history",
+    limitSeconds: 300,
+  },
   { name: "api", description: "the sandbox's Kubernetes API", limitSeconds: 90 },
   {
     name: "adoption",

@@ -168,7 +168,7 @@ export class FixturePort implements ConsolePort {
   history(query: HistoryQuery): HistoryPage {
     if (!this.#history) {
       this.#history = new HistoryStore(undefined);
-      for (const entry of madeUpHistory(this.world)) this.#history.add(entry);
+      this.#history.add(madeUpHistory(this.world));
     }
     return this.#history.query(query);
   }

@@ -180,6 +180,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
         `leases/${leaseName}`,
         "configmaps/metallb-addresses",
         "configmaps/metallb-history",
+        "configmaps/metallb-history-older",
         "configmaps/metallb-incidents",
       ];
       const named = objects

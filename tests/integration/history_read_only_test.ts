@@ -11,7 +11,7 @@ const fill = `
   import { HistoryStore } from ${JSON.stringify(resolve(import.meta.dir, "../../controller/history/store.ts"))};
   const store = new HistoryStore(process.env.VOLUME + "/history.db");
   for (let first = 0; first < 100_000; first += 20_000) {
-    store.addAll(Array.from({ length: 20_000 }, (_, index) => {
+    store.add(Array.from({ length: 20_000 }, (_, index) => {
       const at = 1.8e12 + first + index;
       const subjects = [{ is: "service", name: "shop/web-" + index }];
       return { key: String(at), kind: "allocated", at, startedAt: at, count: 1, subjects };

@@ -3,10 +3,10 @@ import type { HistoryRow } from "#core/report/mod.ts";
 import { untilNone } from "./round.ts";
 import type { Site } from "./site.ts";
 
-/** A standby controller stores what the leader has missed within this time. */
+/** The leader has stored every move after this time, including one that no speaker has reported. */
 const storedWithinMs = 30_000;
 
-/** Takes the entries, the oldest first. A move of many addresses names all nodes that have got some, separated by commas. */
+/** Takes the entries, the oldest first. */
 export function replayed(rows: readonly HistoryRow[]): Record<string, string | undefined> {
   const entries = rows
     .filter(({ protocol, kind }) => protocol === "layer2" && kind !== "conflict")
@@ -20,7 +20,7 @@ export function historyAgrees(site: Site): Promise<string[]> {
   return untilNone(storedWithinMs, async () => {
     const told = await site.toldAnnouncers();
     return Object.entries(await site.announcers())
-      .filter(([service, node]) => !told[service]?.split(",").includes(node))
+      .filter(([service, node]) => told[service] !== node)
       .map(
         ([service, node]) =>
           `rule 9: ${service} is on ${node}, and the history ends with ${told[service] ?? "no node"}`,

@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { decodeHistory, historyFormat } from "../../controller/history/sharing.ts";
+import { decodeEntries, knownEntries, recentFormat } from "../../controller/history/stored.ts";
 import { recordedFolder } from "./recordings.ts";
 
 test("the stored history opens whole", async () => {
@@ -12,8 +12,11 @@ test("the stored history opens whole", async () => {
   const client = {
     get: async (_, name: string) => (name === configMap.metadata.name ? configMap : undefined),
   };
-  const opened = decodeHistory((await historyFormat.read(client, "metallb-system")).text);
+  const read = decodeEntries(recentFormat, (await recentFormat.read(client, "metallb-system")).text);
   expect(entries).not.toBeEmpty();
-  expect(opened).toHaveLength(entries.length);
-  expect(opened).toEqual(expect.arrayContaining(entries.map((entry) => expect.objectContaining(entry))));
+  expect(read.toReversed()).toEqual(entries);
+  // No page has shown `causes`. It held the guesses by which 0.10.0 linked edits with outages.
+  const shown = entries.map(({ causes: _, ...entry }) => entry);
+  expect(knownEntries(read)).toHaveLength(entries.length);
+  expect(knownEntries(read)).toEqual(expect.arrayContaining(shown));
 });

@@ -19,6 +19,7 @@ interface Options extends Size {
   plant?: string;
   previews?: true;
   flows?: true;
+  history?: true;
   trace?: true;
   work?: true;
   keepGoing?: true;
@@ -46,6 +47,7 @@ const options = new Command("bun run sim")
   )
   .option("--flows", "let every node serve, and check that no flow is cut")
   .option("--previews", "add single changes, and compare previews and findings with what happens")
+  .option("--history", "restart the controllers, set their clocks, and compare the history with what happens")
   .option("--trace", "print actions, logs and writes")
   .option("--work", "with --trace: also wake-ups, decisions, requests and runs of nft")
   .option("--keep-going", "do not stop at the first failure")
@@ -60,7 +62,9 @@ const { currentProcess } = await import("./system/os/process.ts");
 if (options.work)
   globalThis.traceWork = (what) => currentProcess().scheduler.trace(currentProcess().name, `work ${what}`);
 const { play } = await import("./system/play.ts");
-const { scenarioOf, flowScenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
+const { scenarioOf, flowScenarioOf, historyScenarioOf, previewScenarioOf } = await import(
+  "./system/scenario.ts"
+);
 const { replaceGlobals } = await import("./system/os/globals.ts");
 replaceGlobals();
 
@@ -87,25 +91,23 @@ process.exitCode = total.failures > 0 ? 1 : 0;
 function* scenarios(): Generator<[name: string, Scenario]> {
   const { replay, seed: first, seeds } = options;
   if (replay) for (const file of replay) yield [file, readScenario(file)];
-  else
-    for (let seed = first; seed < first + seeds; seed++)
-      yield [
-        `seed ${seed}`,
-        (options.previews || planted?.isPreviewed
-          ? previewScenarioOf
-          : options.flows || planted?.hasFlows
-            ? flowScenarioOf
-            : scenarioOf)(seed, options),
-      ];
+  else for (let seed = first; seed < first + seeds; seed++) yield [`seed ${seed}`, drawnScenario(seed)];
+}
+
+function drawnScenario(seed: number): Scenario {
+  if (options.history) return historyScenarioOf(seed, options);
+  if (options.previews || planted?.isPreviewed) return previewScenarioOf(seed, options);
+  return (options.flows || planted?.hasFlows ? flowScenarioOf : scenarioOf)(seed, options);
 }
 
 function commandFor(seed: number): string {
-  const { nodes, episodes, plant, flows, previews } = options;
+  const { nodes, episodes, plant, flows, history, previews } = options;
   const flags = [
     nodes && `--nodes ${nodes}`,
     episodes !== 1 && `--episodes ${episodes}`,
     plant && `--plant ${plant}`,
     flows && "--flows",
+    history && "--history",
     previews && "--previews",
   ];
   return [`bun run sim --seed ${seed}`, ...flags.filter(Boolean)].join(" ");

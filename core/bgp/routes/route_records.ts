@@ -34,6 +34,8 @@ interface BgpRouteRecord {
 interface BgpSituation {
   readonly node: string;
   readonly now: Moment;
+  /** The Services that have the route. */
+  readonly services: ReadonlySet<string>;
   /** The speaker just started, so a route most likely existed before. */
   readonly isStarting: boolean;
   /** Nothing is sent, so a decision counts as an announcement. */
@@ -49,23 +51,25 @@ export function progressed(
   peers: readonly PeerProgress[],
   situation: BgpSituation,
 ): Step {
-  const { node, now, isStarting } = situation;
+  const { node, now, services, isStarting } = situation;
   const { state, why } = deriveState(peers, situation);
   const isNew = !record || record.state === "withdrawn";
   const since = record?.state === state ? record.since : now;
   const next: BgpRouteRecord = { prefix, state, why, since, peers };
-  const how = { protocol: "bgp", at: now.wallMs, address: prefix } as const;
-  const back = { kind: "returned", why: reason("move.back", { to: node }) } as const;
-  const first = { kind: "started", why: reason("move.first"), startedAt: now } as const;
-  const arrival: BgpRouteRecord["arrival"] = isNew ? (isStarting ? back : first) : record.arrival;
+  const how = () => ({ protocol: "bgp", at: now.wallMs, address: prefix, services: [...services] }) as const;
+  const first: BgpRouteRecord["arrival"] = isStarting
+    ? { kind: "started", why: reason("move.speaker-started", { to: node }) }
+    : { kind: "started", why: reason("move.route-sent"), startedAt: now };
+  const arrival = isNew ? first : record.arrival;
   if (state === "announced") {
     if (!arrival) return [next, []];
     const { startedAt, ...came } = arrival;
     const tookMs = startedAt && Math.round(now.steadyMs - startedAt.steadyMs);
-    return [next, [{ ...how, ...came, to: node, tookMs }]];
+    return [next, [{ ...how(), ...came, to: node, tookMs }]];
   }
   if (record?.state !== "announced") return [arrival ? { ...next, arrival } : next, []];
-  return [{ ...next, arrival: { ...back, startedAt: now } }, [{ ...how, kind: "lost", from: node, why }]];
+  const back = { kind: "returned", why: reason("move.back", { to: node }), startedAt: now } as const;
+  return [{ ...next, arrival: back }, [{ ...how(), kind: "withdrawn", from: node, why }]];
 }
 
 function deriveState(
@@ -131,11 +135,11 @@ export class BgpRecords {
     return this.#records.revision;
   }
 
-  /** Sets all current routes of one Service. Returns changes for the history. */
+  /** Sets all current routes of one Service. `blocked` says why it has none. Returns changes for the history. */
   setService(
     service: string,
     routes: readonly { readonly prefix: string; readonly peers: readonly PeerProgress[] }[],
-    { now, isStarting = false }: { now: Moment; isStarting?: boolean },
+    { now, isStarting = false, blocked }: { now: Moment; isStarting?: boolean; blocked?: Reason },
   ): AddressChange[] {
     const situation = { node: this.#node, now, isStarting, isRecordOnly: this.#isRecordOnly };
     const changes: AddressChange[] = [];
@@ -144,9 +148,9 @@ export class BgpRecords {
     this.#prefixes.put(service, after.length > 0 ? after : undefined);
     for (const { prefix, peers } of routes) {
       const isNew = this.#records.get(prefix)?.state === "withdrawn";
-      const services = isNew ? undefined : this.#services.get(prefix);
-      this.#services.set(prefix, (services ?? new Set()).add(service));
-      const [record, news] = progressed(prefix, this.#records.get(prefix), peers, situation);
+      const services = (isNew ? undefined : this.#services.get(prefix)) ?? new Set();
+      this.#services.set(prefix, services.add(service));
+      const [record, news] = progressed(prefix, this.#records.get(prefix), peers, { ...situation, services });
       this.#records.put(prefix, record);
       this.#withdrawnAt.delete(prefix);
       changes.push(...news);
@@ -157,7 +161,7 @@ export class BgpRecords {
       // The last Service stays with the withdrawn route.
       this.#records.touch(prefix);
       if (services.size > 1) services.delete(service);
-      else changes.push(...this.#withdraw(prefix, now));
+      else changes.push(...this.#withdraw(prefix, service, blocked ?? reason("move.withdrawn"), now));
     }
     return changes;
   }
@@ -214,13 +218,13 @@ export class BgpRecords {
     };
   }
 
-  #withdraw(prefix: string, now: Moment): AddressChange[] {
+  #withdraw(prefix: string, service: string, why: Reason, now: Moment): AddressChange[] {
     const state = this.#records.get(prefix)?.state;
     if (!state || state === "withdrawn") return [];
-    const why = reason("move.withdrawn");
     this.#records.put(prefix, { prefix, state: "withdrawn", why, since: now, peers: [] });
     this.#withdrawnAt.set(prefix, now.steadyMs);
     if (state !== "announced") return [];
-    return [{ kind: "withdrawn", protocol: "bgp", at: now.wallMs, address: prefix, from: this.#node, why }];
+    const route = { protocol: "bgp", address: prefix, services: [service] } as const;
+    return [{ kind: "withdrawn", ...route, at: now.wallMs, from: this.#node, why }];
   }
 }

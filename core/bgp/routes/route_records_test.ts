@@ -48,7 +48,7 @@ describe("BgpRecords", () => {
       { kind: "started", to: "node1", at: testEpochMs + 1_400, tookMs: 400 },
     ]);
     expect(at(1_500, "sent")).toEqual([]);
-    expect(at(2_000, "down")).toMatchObject([{ kind: "lost", from: "node1", why: failing }]);
+    expect(at(2_000, "down")).toMatchObject([{ kind: "withdrawn", from: "node1", why: failing }]);
     expect(at(2_500, "down")).toEqual([]);
     expect(at(5_000, "sent")).toMatchObject([{ kind: "returned", to: "node1", tookMs: 3_000 }]);
     expect(records.setService("shop/web", [], { now: momentOf(6_000) })).toMatchObject([
@@ -65,7 +65,7 @@ describe("BgpRecords", () => {
     const routes = (state: PeerProgress["state"]) => [{ prefix, peers: [peer(state)] }];
     records.setService("shop/web", routes("down"), { now: momentOf(1), isStarting: true });
     const [change] = records.setService("shop/web", routes("sent"), { now: momentOf(900) });
-    expect(change).toMatchObject({ kind: "returned" });
+    expect(change).toMatchObject({ kind: "started", why: { code: "move.speaker-started" } });
     expect(change?.tookMs).toBeUndefined();
   });
 

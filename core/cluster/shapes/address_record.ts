@@ -80,7 +80,7 @@ export type Conflict = Readonly<v.InferOutput<typeof conflictSchema>>;
  * - moved: from one node to another
  * - lost: `from` can no longer announce it, and no other node took its place
  * - returned: announced again after it was lost
- * - withdrawn: no Service has it any more, or no advertisement selects it
+ * - withdrawn: `from` has stopped announcing it, and does not know of a successor; over BGP, other nodes may still send their routes
  * - conflict: a host that is no speaker uses it
  */
 export const changeKinds = ["started", "moved", "lost", "returned", "withdrawn", "conflict"] as const;
@@ -105,10 +105,11 @@ const changeSchema = v.object({
 /** A change of one address. */
 export interface AddressChange extends Readonly<v.InferOutput<typeof changeSchema>> {
   readonly address: string;
+  readonly services: readonly string[];
 }
 
 /**
- * A change of one address, or of many for the same reason at about the same time. Then `at` is the last time and
+ * A change of one address, or of many with the same nodes and the same reason at the same moment. Then `at` is the last time and
  * `tookMs` the longest duration.
  */
 export const historyEntrySchema = v.object({
@@ -118,8 +119,9 @@ export const historyEntrySchema = v.object({
   /** Time of the first change. */
   startedAt: instant,
   count,
-  /** All of them, except in old and very large entries, where `count` is larger. */
   addresses: readonly(list(text, addressesMax)),
+  /** The Services of each address, separated by commas. Speakers before 0.11.0 do not send them. */
+  services: v.optional(readonly(list(text, addressesMax))),
 });
 export type HistoryEntry = Readonly<v.InferOutput<typeof historyEntrySchema>>;
 

@@ -126,6 +126,7 @@ export const sessionSchema = v.object({
   ),
   since: about("Start of the present state", instant),
   downSince: v.optional(about("Since when there is no session, regardless of later attempts", instant)),
+  period: v.optional(about("Changes whenever the session comes up or ends. It is no time", count)),
   uptimeMs: v.optional(about("Of the last established session", durationMs)),
   holdTimeMs: v.optional(durationMs),
   keepaliveTimeMs: v.optional(durationMs),

@@ -339,6 +339,8 @@ export const speakerStateSchema = v.object({
   build: text,
   startedAt: instant,
   startedMsAgo: v.optional(durationMs),
+  /** The controller fills this field with `startedAt` as the speaker has sent it, which identifies the process on its node. */
+  process: v.optional(v.number()),
   /** When the report was made. Like all times in the report, it is on the speaker's clock. */
   reportedAt: v.optional(instant),
   recordOnly: flag,

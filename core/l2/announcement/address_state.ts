@@ -105,8 +105,8 @@ export type Layer2Event =
   | { readonly type: "decided"; readonly loss: number }
   /** Gratuitous frames were sent on these interfaces; an empty list means that the address is probed for again. */
   | { readonly type: "sent"; readonly on: readonly SentOn[]; readonly at: WallMs }
-  /** The next announcer answers, or failed to in time, or cannot. */
-  | { readonly type: "released"; readonly to: string }
+  /** The next announcer answers, or else it `hasFailed` to do so in time, or cannot. */
+  | { readonly type: "released"; readonly to: string; readonly hasFailed?: boolean }
   /** A host that is no speaker sent a frame with the address. */
   | {
       readonly type: "conflict";
@@ -283,7 +283,8 @@ function handOver(record: Layer2Address, event: EventOf<"lost-election">, situat
   const { why, to, canTake, isUnwanted } = event;
   // The data plane may answer already while its report is under way, so only it knows whether there is something to hand over.
   const mayAnswer = record.sentOn.length > 0 || (record.state !== "blocked" && !situation.isRecordOnly);
-  if (to === undefined || !canTake || !mayAnswer) return withdraw(record, { why, isUnwanted, to }, situation);
+  if (to === undefined || !canTake || !mayAnswer)
+    return withdraw(record, { why, isUnwanted, to, isTaken: canTake }, situation);
   if (record.to === to) return [record, []];
   const { node, now } = situation;
   return [
@@ -296,20 +297,32 @@ function handOver(record: Layer2Address, event: EventOf<"lost-election">, situat
       leaving: record.leaving ?? why,
       // Under bounded spread the election may choose another node than the backup, which then hands over like any announcer.
       takenFor: undefined,
+      // That node reports the failover, so the backup's part in it is no change of its own.
+      sentAt: record.takenFor === undefined ? record.sentAt : undefined,
     },
     [{ do: "hand-over", to }],
   ];
 }
 
-function release(record: Layer2Address, { to }: EventOf<"released">, situation: NodeSituation): Step {
+function release(
+  record: Layer2Address,
+  { to, hasFailed }: EventOf<"released">,
+  situation: NodeSituation,
+): Step {
   return record.to === to
-    ? withdraw(record, { why: record.leaving ?? record.why, to }, situation)
+    ? withdraw(record, { why: record.leaving ?? record.why, to, isTaken: !hasFailed }, situation)
     : [record, []];
 }
 
+/** The change is a move only if the address `isTaken` by the next node. Otherwise this node knows only that it has stopped. */
 function withdraw(
   record: Layer2Address,
-  { why, to, isUnwanted = false }: { why: Reason; to?: string; isUnwanted?: boolean },
+  {
+    why,
+    to,
+    isTaken,
+    isUnwanted = false,
+  }: { why: Reason; to?: string; isTaken: boolean; isUnwanted?: boolean },
   situation: NodeSituation,
 ): Step {
   const { node, now } = situation;
@@ -322,12 +335,21 @@ function withdraw(
     to,
     state: "withdrawn",
   };
-  const kind = to !== undefined ? "moved" : isUnwanted ? "withdrawn" : "lost";
-  // An address that this node never announced cannot be lost, and one that is lost already is not lost again.
-  const isNews = kind === "moved" || (sentAt !== undefined && !(kind === "lost" && record.arrival));
+  const kind = isTaken ? "moved" : isUnwanted || to !== undefined ? "withdrawn" : "lost";
+  // An address that this node never announced cannot leave it, and one that is lost already is not lost again.
+  const isNews = sentAt !== undefined && !(kind === "lost" && record.arrival);
   const from = record.standIn?.node ?? node;
   const isReported = isNews && to !== from;
-  const change: AddressChange = { kind, protocol: "layer2", at: now.wallMs, address, from, to, why };
+  const change: AddressChange = {
+    kind,
+    protocol: "layer2",
+    at: now.wallMs,
+    address,
+    services,
+    from,
+    to: isTaken ? to : undefined,
+    why,
+  };
   return [next, [{ do: "stop" }, ...(isReported ? [{ do: "record", change } as const] : [])]];
 }
 
@@ -372,6 +394,7 @@ function noteConflict(
     protocol: "layer2",
     at,
     address,
+    services: record.services,
     from: mac,
     to: node,
     why,
@@ -409,12 +432,13 @@ function recheck(record: Layer2Address, event: EventOf<"recheck">, situation: No
   const next = withDerivedState(expireConflicts(record, event, situation)[0], situation);
   const [after] = next;
   if (!after || !isUnreplaced(after) || now.steadyMs < after.since.steadyMs + replacedWithinMs) return next;
-  const { address, since: startedAt, why } = after;
+  const { address, services, since: startedAt, why } = after;
   const change: AddressChange = {
     kind: "lost",
     protocol: "layer2",
     at: startedAt.wallMs,
     address,
+    services,
     from: node,
     why,
   };
@@ -464,11 +488,11 @@ function arrivalChange(
   { kind, from, why, startedAt }: AddressArrival,
   { node, now }: NodeSituation,
 ): AddressChange {
-  const { address, sentAt = now } = record;
+  const { address, services, sentAt = now } = record;
   // If only the self-check failed, the address is back without another frame.
   const at = startedAt === undefined || sentAt.steadyMs > startedAt.steadyMs ? sentAt : now;
   const tookMs = startedAt && Math.max(0, Math.round(at.steadyMs - startedAt.steadyMs));
-  return { kind, protocol: "layer2", at: at.wallMs, address, from, to: node, why, tookMs };
+  return { kind, protocol: "layer2", at: at.wallMs, address, services, from, to: node, why, tookMs };
 }
 
 /** The node's interfaces for one address. */

@@ -194,6 +194,7 @@ describe("an address at layer 2", () => {
       protocol: "layer2",
       at: testEpochMs + 1_012,
       address,
+      services: ["shop/web"],
       to: "node1",
       tookMs: 612,
     } as const;
@@ -219,6 +220,12 @@ describe("an address at layer 2", () => {
     expect(play([{ type: "recheck" }, elected], { speakerMacs }, record).record?.conflicts).toEqual([]);
   });
 
+  test("a handover that the next node has not taken is no move", () => {
+    const { record } = play(states["handing-over"]);
+    const { changes } = play([{ type: "released", to: "node2", hasFailed: true }], {}, record);
+    expect(changes).toMatchObject([{ kind: "withdrawn", from: "node1", to: undefined }]);
+  });
+
   test("a planned move is reported by the old announcer when the new one answers", () => {
     const before = play(states["handing-over"]);
     expect(before.changes).toEqual([]);
@@ -229,6 +236,7 @@ describe("an address at layer 2", () => {
         protocol: "layer2",
         at: testEpochMs + 1_000,
         address,
+        services: ["shop/web"],
         from: "node1",
         to: "node2",
         why: lostElection.why,
@@ -357,7 +365,7 @@ describe("what the record tells an admin", () => {
     ).toEqual([1_000, 5_000]);
   });
 
-  test("a move without a handover names the next announcer, and leaves nothing behind", () => {
+  test("a record without a handover names the next announcer, and leaves nothing behind", () => {
     const { record, changes } = play([elected, sent, rival("owned"), { ...lostElection, canTake: false }]);
     expect(record).toMatchObject({
       state: "withdrawn",
@@ -366,14 +374,14 @@ describe("what the record tells an admin", () => {
       conflicts: [],
       needsProbe: false,
     });
-    expect(changes.at(-1)).toMatchObject({ kind: "moved", to: "node2" });
+    expect(changes.at(-1)).toMatchObject({ kind: "withdrawn", to: undefined });
     expect(play([{ type: "released", to: "node2" }], {}, record).actions).toEqual([]);
   });
 
   test("an arrival is reported once, and without a duration if its start is unknown", () => {
     const arriving = { ...elected, arrival: first };
     expect(play([arriving, sent, arriving], { now: momentOf(1_500) }).changes).toEqual([
-      { ...first, protocol: "layer2", address, to: "node1", at: sent.at },
+      { ...first, protocol: "layer2", address, services: ["shop/web"], to: "node1", at: sent.at },
     ]);
   });
 

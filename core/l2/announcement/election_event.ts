@@ -61,13 +61,13 @@ function arrivalOf(
     if (incumbents.some((each) => member(each)?.state === "alive")) return undefined;
     return { kind: "started", why: reason("move.speaker-started", { to: node }), startedAt: now };
   }
-  if (from === undefined) {
-    if (!lost) return { kind: "started", why: reason("move.first"), startedAt: now };
-    return { ...back, startedAt: lost.at, from: lost.from };
-  }
+  const first = { kind: "started", why: reason("move.first"), startedAt: now } as const;
+  if (from === undefined) return lost ? { ...back, startedAt: lost.at, from: lost.from } : first;
   const { state, lastHeardAt = now.wallMs } = member(from) ?? {};
   const startedAt = before?.standIn ? now : momentAt(lastHeardAt, now);
-  if (state === "alive" || from === node) return undefined;
+  if (from === node) return undefined;
+  // The last winner has nothing to report if it had not begun to announce.
+  if (state === "alive") return after?.needsProbe ? first : undefined;
   const why = reason(state === "left" ? "move.left" : "move.node-lost", { from });
   return { kind: "moved", from, why, startedAt };
 }

@@ -136,7 +136,14 @@ export const announcementsTexts = {
   "move.left": "the speaker on node {from} was stopped",
   "move.preferred": "node {to} comes first now",
   "move.route-withdrawn": "node {from} has withdrawn its route, and other nodes still announce the address",
+  "move.route-sent": "the route was sent to a router",
   "move.withdrawn": "the address is no longer announced",
+  "move.unreported": "no speaker has reported the reason",
+  "move.speaker-lost": "the speaker on node {from} stopped answering",
+  "history.unobserved": "no controller was observing the whole cluster, so entries may be missing",
+  "release.deleted": "the Service was deleted",
+  "release.not-served": "the Service no longer asks this load balancer for an address",
+  "release.replaced": "the Service has got other addresses",
   "announce.won-own-address":
     "node {node} announces {address}; the addresses of this Service go to different nodes where possible (metallb.io/addresses)",
   "announce.address-elsewhere":

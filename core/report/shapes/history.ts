@@ -30,7 +30,7 @@ export const historyKinds = {
     "safe-mode-entered",
     "safe-mode-left",
   ],
-  outages: ["down", "partly-down"],
+  outages: ["down", "partly-down", "unobserved"],
 } as const;
 
 export type HistoryGroup = keyof typeof historyKinds;
@@ -86,7 +86,7 @@ export const historyRowSchema = about(
     count: about("Addresses, or the Services of an outage; 1 for other changes", count),
     subjects: about("The first addresses, and their Services", v.array(subjectSchema)),
     from: v.optional(about("The node before, or the pool", text)),
-    to: v.optional(about("The nodes after a move", texts)),
+    to: v.optional(about("The node after a move, or the nodes of a group of entries", texts)),
     protocol: v.optional(protocol),
     why: v.optional(reasonSchema),
     text: v.optional(about("In the words of the component that reported it", text)),
@@ -95,7 +95,7 @@ export const historyRowSchema = about(
     edit: v.optional(editSchema),
     isChangedAgain: v.optional(about("A later entry changed one of the same fields", flag)),
     outages: v.optional(
-      about("Those within two minutes that have the edited object among their causes", v.array(outageSchema)),
+      about("Those within two minutes that the prediction of the change has named", v.array(outageSchema)),
     ),
     tookMs: v.optional(durationMs),
     upSince: v.optional(about("Of a session that ended: since when it was up", instant)),
@@ -127,7 +127,7 @@ export interface HistoryQuery {
   node?: string;
   /** Only Services of these namespaces, and nothing about others; absent: everything. */
   namespaces?: readonly string[];
-  /** The allocations of one minute are one row, and so are the releases. Its `count` is that of the entries. */
+  /** Entries that are alike and close in time are one row, such as the allocations of one minute. */
   isGrouped?: boolean;
   /** Inclusive. */
   since?: Instant;
@@ -143,7 +143,6 @@ export const historyPageSchema = v.object({
     "How far back the history goes at most",
     v.object({
       entriesMax: count,
-      ageMaxMs: durationMs,
       isLasting: about("All of it is kept over a restart of the controller", flag),
       sharedEntriesMax: v.optional(
         about("How many recent entries all controllers share, and keep over a restart", count),

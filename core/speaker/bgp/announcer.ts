@@ -6,6 +6,7 @@ import { BgpRecords } from "#core/bgp/routes/mod.ts";
 import { Reader, sha256 } from "#core/bytes/mod.ts";
 import { peersOf, type ReportTables, type RoutingSession } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { BgpView, EventOf } from "../events.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
@@ -33,6 +34,8 @@ class BgpAnnouncer {
   readonly records: BgpRecords;
   /** Services for which a `nodeAssigned` event was written. A session that comes back does not change the announcer. */
   readonly #assigned = new Set<string>();
+  /** Why a Service has lost its routes, from the decision until the driver has withdrawn them. */
+  readonly #blocked = new Map<string, Reason | undefined>();
 
   constructor({ nodeName, recordOnly }: SpeakerSettings) {
     this.records = new BgpRecords(nodeName, { isRecordOnly: recordOnly });
@@ -72,8 +75,9 @@ class BgpAnnouncer {
       this.#peers = peersOf(node, config.peers);
       yield { do: "set-peers", peers: this.#peers, isDraining: bgpDrain !== "none" };
     }
-    if (takeChanged("decision") && decision.routes.length > 0)
-      yield { do: "change-routes", changes: decision.routes };
+    if (!takeChanged("decision") || decision.routes.length === 0) return;
+    for (const { service, blocked } of decision.routes) this.#blocked.set(service, blocked);
+    yield { do: "change-routes", changes: decision.routes };
   }
 
   /** A session counts once its first routes have been sent, because a drained node withdraws its own as soon as it knows of it. */
@@ -87,10 +91,9 @@ class BgpAnnouncer {
 
   *#progressed({ services }: EventOf<"routes-progressed">, { now, phase }: AnnouncerView): Yields {
     for (const [service, routes] of services) {
-      for (const change of this.records.setService(service, routes, {
-        now,
-        isStarting: phase === "starting",
-      }))
+      const situation = { now, isStarting: phase === "starting", blocked: this.#blocked.get(service) };
+      this.#blocked.delete(service);
+      for (const change of this.records.setService(service, routes, situation))
         yield { do: "record-change", change };
       const sent = routes.flatMap(({ peers }) => peers).filter(({ state }) => state === "sent");
       yield { do: "write-bgp-status", service, peers: [...new Set(sent.map(({ peer }) => peer))] };

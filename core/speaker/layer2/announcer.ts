@@ -154,7 +154,9 @@ class Layer2Announcer {
     yield* this.#apply(events, view);
     const leftover = this.records.moving().flatMap(({ address, to, takenFor }): AddressEvent[] => {
       if (takenFor !== undefined) return [[address, { type: "decided", loss: this.#lossesDecided }]];
-      return to === undefined || canTake(to, view) ? [] : [[address, { type: "released", to }]];
+      return to === undefined || canTake(to, view)
+        ? []
+        : [[address, { type: "released", to, hasFailed: true }]];
     });
     yield* this.#apply(leftover, view);
   }
@@ -285,7 +287,8 @@ class Layer2Announcer {
     if (event.type === "announced") return { type: "sent", on: event.interfaces, at: event.at };
     const { entry, record } = this.addresses.get(event.address) ?? {};
     // The handover may have got another target while the event was under way, and no second event would follow.
-    if (event.type === "released") return { type: "released", to: record?.to ?? event.to };
+    if (event.type === "released")
+      return { type: "released", to: record?.to ?? event.to, hasFailed: event.why === "limit" };
     const {
       services = [],
       interfaces: allowed = [],
@@ -332,7 +335,8 @@ class Layer2Announcer {
       if (!known || known.lost || known.record) continue;
       known.lost = { from, at: momentAt(at, now) };
       if (!isFirst) continue;
-      yield* this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, from, why }, now);
+      const services = [...view.announcements.holdersOf(address)];
+      yield* this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, services, from, why }, now);
     }
   }
 

@@ -121,7 +121,7 @@ rules:
   # The recent history, and the record of incidents.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [metallb-history, metallb-incidents]
+    resourceNames: [metallb-history, metallb-history-older, metallb-incidents]
     verbs: [get, create, patch]
   # Leader election; "create" cannot be limited to a name.
   - apiGroups: [coordination.k8s.io]

@@ -2179,6 +2179,7 @@ rules:
   - ""
   resourceNames:
   - metallb-history
+  - metallb-history-older
   - metallb-incidents
   resources:
   - configmaps
@@ -2387,6 +2388,7 @@ rules:
   resourceNames:
   - kube-proxy
   - metallb-history
+  - metallb-history-older
   - metallb-incidents
   resources:
   - configmaps
@@ -2427,6 +2429,7 @@ rules:
   resourceNames:
   - kube-proxy
   - metallb-history
+  - metallb-history-older
   - metallb-incidents
   - metallb-safe-mode
   resources:

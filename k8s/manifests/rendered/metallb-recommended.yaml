@@ -2179,6 +2179,7 @@ rules:
   - ""
   resourceNames:
   - metallb-history
+  - metallb-history-older
   - metallb-incidents
   resources:
   - configmaps
@@ -2360,6 +2361,7 @@ rules:
   resourceNames:
   - kube-proxy
   - metallb-history
+  - metallb-history-older
   - metallb-incidents
   resources:
   - configmaps
@@ -2400,6 +2402,7 @@ rules:
   resourceNames:
   - kube-proxy
   - metallb-history
+  - metallb-history-older
   - metallb-incidents
   - metallb-safe-mode
   resources:

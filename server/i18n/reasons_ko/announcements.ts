@@ -139,7 +139,14 @@ export const announcementsKo = {
   "move.left": "{from} 노드의 스피커가 중지되었습니다",
   "move.preferred": "이제 {to} 노드가 우선합니다",
   "move.route-withdrawn": "{from} 노드가 경로를 철회했으며, 다른 노드는 주소를 계속 광고합니다",
+  "move.route-sent": "라우터에 경로를 보냈습니다",
   "move.withdrawn": "더 이상 이 주소를 광고하지 않습니다",
+  "move.unreported": "이유를 보고한 스피커가 없습니다",
+  "move.speaker-lost": "{from} 노드의 스피커가 응답하지 않습니다",
+  "history.unobserved": "클러스터 전체를 관찰한 컨트롤러가 없어서 항목이 빠졌을 수 있습니다",
+  "release.deleted": "서비스가 삭제되었습니다",
+  "release.not-served": "서비스가 더 이상 이 로드 밸런서에 주소를 요청하지 않습니다",
+  "release.replaced": "서비스가 다른 주소를 받았습니다",
   "announce.won-own-address":
     "{node} 노드가 {address} 주소를 광고합니다. 이 서비스의 주소는 가능한 한 서로 다른 노드에 배치됩니다(metallb.io/addresses)",
   "announce.address-elsewhere":

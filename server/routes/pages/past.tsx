@@ -106,5 +106,6 @@ const shownMax = 6;
 
 /** The last entries of the history. */
 export function latest(port: ConsolePort, query: Partial<HistoryQuery>): HistoryRow[] {
-  return port.history({ search: "", group: "all", page: 1, pageSize: shownMax, ...query }).rows;
+  return port.history({ search: "", group: "all", isGrouped: true, page: 1, pageSize: shownMax, ...query })
+    .rows;
 }

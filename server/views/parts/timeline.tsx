@@ -99,6 +99,8 @@ export function HistoryList({ rows }: { rows: readonly HistoryRow[] }) {
 const lengthTexts: Partial<Record<HistoryRow["kind"], "history.lasted" | "history.backAfter">> = {
   down: "history.lasted",
   "partly-down": "history.lasted",
+  unobserved: "history.lasted",
+  "speaker-silent": "history.lasted",
   returned: "history.backAfter",
   "session-up": "history.backAfter",
   "speaker-back": "history.backAfter",
@@ -152,8 +154,10 @@ function Subjects({ row }: { row: HistoryRow }) {
   );
 }
 
-function FromTo({ row: { from, to } }: { row: HistoryRow }) {
+function FromTo({ row: { from, to, protocol } }: { row: HistoryRow }) {
   const nobody = t("announcer.nobody");
+  // Each node has a route of its own.
+  if (protocol === "bgp" && to === undefined) return <span>{from}</span>;
   // The first announcement has no previous node, and one that returns has the same.
   if (from === undefined || from === to?.join()) return <span>{to?.join(", ")}</span>;
   return (

@@ -1,5 +1,6 @@
 import { watchFlows } from "./invariants/flows.ts";
 import { watchForecast } from "./invariants/forecast.ts";
+import { TrueHistory } from "./invariants/history.ts";
 import { watchMarks } from "./invariants/marks.ts";
 import { Invariants } from "./invariants/mod.ts";
 import { checkProblems, checkReach } from "./invariants/problems.ts";
@@ -112,6 +113,7 @@ async function startCluster(world: World, scenario: Scenario): Promise<Invariant
   for (const pod of world.pods) pod.drainsOnCordon = scenario.drainsOnCordon;
   if (scenario.marksPods) await watchMarks(world);
   const invariants = new Invariants(world);
+  if (scenario.checksHistory) invariants.history = new TrueHistory(world, invariants.announcers.client);
   for (const change of scenario.setup) await world.operator.apply(change);
   invariants.addresses.changed();
   world.disturbances.add(["objects", "members", "links"], 2 * startWithinMs);
@@ -145,6 +147,7 @@ async function playEpisodes(
     const endWatch = watchTenants(world, invariants.addresses, invariants.announcers, actions);
     const endProofs = watchProofs(world, invariants.announcers.client, actions);
     const endForecast = watchForecast(world, invariants.addresses, invariants.announcers.client, actions);
+    await invariants.history?.remember();
     await Promise.all(actions.map((action) => act(world, invariants, action)));
     await invariants.recover();
     endWatch();
@@ -153,6 +156,7 @@ async function playEpisodes(
     if (scenario.isPreviewed || scenario.restMs > 0 || actions !== scenario.episodes.at(-1))
       await invariants.rest(scenario.restMs);
     if (!invariants.isDamping) checkPreview?.();
+    await invariants.history?.check();
     if (scenario.isPreviewed) await checkSurfaces(world, invariants);
   }
   for (const end of [endFlows, endRequests]) if (end) end();

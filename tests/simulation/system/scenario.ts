@@ -42,6 +42,8 @@ export interface Scenario {
   readonly restMs: number;
   /** An episode of one change is previewed first, and problems are compared after each episode. */
   readonly isPreviewed?: boolean;
+  /** The history is compared with the real events after each episode. */
+  readonly checksHistory?: boolean;
   /** Written one after the other at the end, each with a preview. */
   readonly annotatings?: readonly Annotating[];
 }
@@ -111,6 +113,15 @@ export function flowScenarioOf(seed: number, size: Size = {}): Scenario {
       ...Array.from({ length: episodes }, () => author.outageEpisode()),
       ...Array.from({ length: episodes }, () => author.lateEpisode()),
     ],
+  };
+}
+
+/** Changes and single faults of nodes, while two controllers restart and their clocks are set. */
+export function historyScenarioOf(seed: number, { nodes = 3, episodes = 1 }: Size = {}): Scenario {
+  const author = new Author(new Dice(randomFrom(seed ^ 0x2222_2222)), nodes, 2);
+  return {
+    ...{ seed, nodes, controllers: 2, restMs: 0, checksHistory: true, setup: author.setup() },
+    episodes: Array.from({ length: episodes }, () => author.historyEpisode()),
   };
 }
 
@@ -356,6 +367,21 @@ class Author {
       atMs += dice.between(0, dice.pick([2, 50, 300, 1_000, 3_000]));
       return { atMs, ...dice.pick(kinds).call(this) };
     });
+  }
+
+  historyEpisode(): Action[] {
+    const { dice } = this;
+    const ofController = (): Fault => {
+      const common = { node: this.#controller(), forMs: dice.between(1_000, 20_000) };
+      const byMs = dice.pick([-1, 1]) * dice.pick([20_000, 9 * 3_600_000, 396 * 86_400_000]);
+      return dice.chance(0.4)
+        ? { fault: "controller-clock", byMs, ...common }
+        : { fault: dice.pick(["crash", "replace"]), component: "controller", ...common };
+    };
+    const changes = Array.from({ length: dice.between(2, 6) }, () => this.change());
+    return [this.#nodeFault(), ofController(), ofController(), ...changes]
+      .map((action) => ({ atMs: dice.between(0, 20_000), ...action }))
+      .sort((a, b) => a.atMs - b.atMs);
   }
 
   /** The ring and memberlist see different things. These come alone, because memberlist needs longer for other faults. */

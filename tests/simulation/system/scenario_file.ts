@@ -16,6 +16,7 @@ const schema = v.strictObject({
   marksPods: v.optional(v.boolean()),
   drainsOnCordon: v.optional(v.literal(true)),
   isSteady: v.optional(v.boolean()),
+  checksHistory: v.optional(v.boolean()),
   isPreviewed: v.optional(v.boolean()),
   annotatings: v.optional(v.array(v.object({ kind: v.string(), annotation: v.string(), value: v.string() }))),
   setup: v.array(change),

@@ -7,6 +7,7 @@ import { Announcers } from "./announcers.ts";
 import { watchClaims } from "./claims.ts";
 import { difference } from "./difference.ts";
 import { checkGrowth } from "./growth.ts";
+import type { TrueHistory } from "./history.ts";
 import { watchLeader } from "./leader.ts";
 import { Previews } from "./previews.ts";
 import { checkProofs } from "./proofs.ts";
@@ -29,6 +30,7 @@ export class Invariants {
   readonly addresses: Addresses;
   readonly announcers: Announcers;
   readonly previews: Previews;
+  history: TrueHistory | undefined;
   readonly #reports: Reports;
   #isAtRest = false;
   #speakerWroteAtMs = 0;

@@ -23,7 +23,11 @@ export function replaceGlobals(): void {
     gc() {},
   });
   AbortSignal.any = anySignal;
-  Date.now = () => epochMs + currentProcess().host.clockErrorMs + Math.floor(performance.now());
+  Date.now = () =>
+    epochMs +
+    currentProcess().host.clockErrorMs +
+    currentProcess().clockErrorMs +
+    Math.floor(performance.now());
   performance.now = () => currentProcess().scheduler.nowMs;
   Object.defineProperty(performance, "timeOrigin", {
     get: () => epochMs + currentProcess().clockErrorAtStartMs,

@@ -45,6 +45,8 @@ export class Process {
   readonly scheduler: Scheduler;
   readonly random: () => number;
   readonly clockErrorAtStartMs: number;
+  /** The error of this process's wall clock, on top of that of its host. */
+  clockErrorMs = 0;
   readonly descriptors = new Map<number, Descriptor>();
   /** Files that are mounted into its container, by path. */
   readonly files = new Map<string, string>();

@@ -6,6 +6,7 @@ const mac = "06:00:00:00:00:01";
 const answerWithinMs = 1;
 
 interface Target {
+  readonly address: string;
   readonly request: Uint8Array;
   readonly answering: Set<Host>;
   answered: Host[];
@@ -15,6 +16,8 @@ interface Target {
 
 /** Asks for addresses by ARP and NDP. It listens on every node's cable, so no partition hides an answer from it. */
 export class Client {
+  /** Called after each request, with the nodes that have answered the previous request and this one. */
+  onAnswers: (address: string, before: readonly Host[], after: readonly Host[]) => void = () => {};
   readonly #byAddress = new Map<string, Target>();
   readonly #byHex = new Map<string, Target>();
 
@@ -41,7 +44,11 @@ export class Client {
       for (const { eth0 } of this.nodes) if (eth0.hasCarrier) eth0.receiveFrame(target.request);
     }
     await Bun.sleep(answerWithinMs);
-    for (const target of targets) target.answered = [...target.answering];
+    for (const target of targets) {
+      const before = target.answered;
+      target.answered = [...target.answering];
+      this.onAnswers(target.address, before, target.answered);
+    }
   }
 
   /** The nodes that answered the last request. */
@@ -55,7 +62,13 @@ export class Client {
 
   #add(text: string): Target {
     const address = parseAddress(text) as IpAddress;
-    const target = { request: requestFor(address), answering: new Set<Host>(), answered: [], answers: 0 };
+    const target = {
+      address: text,
+      request: requestFor(address),
+      answering: new Set<Host>(),
+      answered: [],
+      answers: 0,
+    };
     this.#byAddress.set(text, target);
     this.#byHex.set(addressToBytes(address).toHex(), target);
     return target;

@@ -53,6 +53,8 @@ interface Parameters {
   renumber: OfNode;
   /** The wall clock is wrong until NTP corrects it. */
   clock: OfNode & { byMs: number };
+  /** The same, for the node's controller alone. */
+  "controller-clock": OfNode & { byMs: number };
   /** SIGKILL; the container starts again in the same Pod. */
   crash: OfPod;
   /** SIGTERM; a new Pod follows, as in a rolling update. */
@@ -217,6 +219,12 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     host.clockErrorMs += byMs;
     await last("clocks");
     host.clockErrorMs -= byMs;
+  },
+  async "controller-clock"({ pods }, { node, byMs }, last) {
+    const { process } = pods.find(({ host, component }) => host.name === node && component === "controller");
+    process.clockErrorMs += byMs;
+    await last("clocks");
+    process.clockErrorMs -= byMs;
   },
   crash: onPods(async ([pod], last) => {
     pod?.process?.kill();
