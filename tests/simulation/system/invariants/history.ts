@@ -56,7 +56,7 @@ export class TrueHistory {
 
   /** Notes what the history has now, which it must never lose. */
   async remember(): Promise<void> {
-    this.#told = (await this.#read())(everything).rows.filter(isOwnFact).map(lineOf);
+    this.#told = (await this.#read())(everything).rows.filter(isOwnFact).flatMap(factsOf);
   }
 
   #read(): ReturnType<typeof readHistory> {
@@ -73,10 +73,11 @@ export class TrueHistory {
       this.world.scheduler.trace("history", `${service}\n${rows.map(lineOf).join("\n")}`);
       this.#checkService(service, rows.filter(isOwnFact));
     }
-    const told = history(everything).rows.filter(isOwnFact).map(lineOf);
-    const lost = this.#told.find((line) => !told.includes(line));
+    const rows = history(everything).rows.filter(isOwnFact);
+    const kept = new Set(rows.flatMap(factsOf));
+    const lost = this.#told.find((fact) => !kept.has(fact));
     if (lost) this.#fail(`the history has lost "${lost}"`);
-    await this.#checkControllers(told);
+    await this.#checkControllers(rows.map(lineOf));
   }
 
   #checkService(service: string, rows: readonly HistoryRow[]): void {
@@ -177,6 +178,11 @@ export class TrueHistory {
 
 function isOwnFact({ kind }: HistoryRow): boolean {
   return !ofIncidents.includes(kind);
+}
+
+/** A speaker adds to its last entry during a burst of changes. That entry's start and its earlier subjects stay. */
+function factsOf(row: HistoryRow): string[] {
+  return row.subjects.map((subject) => lineOf({ ...row, at: row.startedAt, subjects: [subject] }));
 }
 
 function lineOf({ at, kind, protocol = "", from = "", to = [], subjects, why }: HistoryRow): string {
