@@ -1,5 +1,5 @@
-// Adds to htmx: counts ages on, shows clocks in local time, and moves the focus sensibly after a navigation. Every page
-// also works without it, but does not update itself.
+// Adds to htmx: counts ages on, shows clocks in local time, and handles the keyboard. Every page also works without it, but
+// does not update itself.
 
 const units = {
   en: { d: " d", h: " h", min: " min", s: " s" },
@@ -98,15 +98,10 @@ function announceAlarms() {
   setText(document.getElementById("announcement"), alarm);
 }
 
-let path = location.pathname;
-document.addEventListener("htmx:after:swap", (event) => {
+document.addEventListener("htmx:after:swap", () => {
   followLanguage();
   showTimes();
   announceAlarms();
-  if (location.pathname === path) return;
-  path = location.pathname;
-  const isSearch = event.detail.ctx?.request?.form?.getAttribute("role") === "search";
-  document.querySelector(isSearch ? "main input[type=search]" : "h1")?.focus({ preventScroll: true });
 });
 
 /** Ctrl-K or / moves to the search, except in a field where one can type a slash. */

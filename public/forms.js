@@ -1,129 +1,76 @@
-// Sends each form once, and keeps what the user has typed. Drafts stay in memory, because they can contain BGP passwords.
+// Sends each form once. A form's answer takes the place of the page, so that a failure keeps the input. A redirect loads a new document.
 
-/** The input of the forms on earlier pages, by path and form. */
-const drafts = new Map();
-let shownPath = location.pathname;
-/** Whether the next page is one that the user has seen before: after Back, or in another language. */
+/** Whether the answer that is awaited is the same page in another language. */
 let isShownAgain = false;
+/** A preview has an entry in the browser's history, so that Back cancels it. */
+let hasPreviewEntry = false;
+let isDiscarding = false;
+
+function isEdited(control) {
+  if (control.type === "checkbox") return control.checked !== control.defaultChecked;
+  if (!control.options) return control.value !== control.defaultValue;
+  return control.value !== (control.querySelector("[selected]") ?? control.options[0])?.value;
+}
 
 // A refresh leaves a marked form alone (`morphSkip` in layout.tsx).
 document.addEventListener("input", ({ target }) => {
-  if (target.closest("main") && target.form?.method === "post") target.form.dataset.typed = "";
-  const half = target.closest("[data-source]");
-  if (half) markEdited(target.form, half.dataset.source);
+  const form = target.closest("form[hx-boost]");
+  form?.toggleAttribute("data-typed", [...form.querySelectorAll("input, select, textarea")].some(isEdited));
   // A result about the previous value says nothing about this one.
   document.querySelector(`[data-about="${target.id}"]`)?.replaceChildren();
 });
 
-/** Each button of the editor sends the half that was edited last, even before the other half has followed. */
-function markEdited(form, source) {
-  form.dataset.edited = source;
-  for (const control of form.elements) if (control.name === "source") control.value = source;
+/** Whether leaving the page would lose something. The server marks a form in which it repeats input that is not stored. */
+function hasInput() {
+  return document.querySelector("form:is([data-typed], :has([data-unsaved])):not([aria-busy])") !== null;
 }
 
-/** A form with `data-keeps="typed"` has variants, which share only what the user has typed. */
-function saveDraft(form) {
-  const key = `${shownPath} ${form.id}`;
-  const isShared = form.dataset.keeps === "typed";
-  const input = new FormData(form);
-  const values = new Map(isShared ? drafts.get(key)?.values : []);
-  for (const { name, value, defaultValue } of form.querySelectorAll("input, select, textarea"))
-    if (!isShared || value !== defaultValue) values.set(name, input.getAll(name));
-  drafts.set(key, { values, source: form.dataset.edited });
-}
-
-function restoreDraft(form) {
-  const { values, source } = drafts.get(`${shownPath} ${form.id}`) ?? {};
-  if (!values) return;
-  for (const control of form.querySelectorAll("input, select, textarea")) {
-    const typed = values.get(control.name);
-    if (!typed) continue;
-    if (control.type === "checkbox") control.checked = typed.includes(control.value);
-    else if (typed.length > 0) control.value = typed[0];
-    if (control.matches("[hx-post]")) control.dispatchEvent(new Event("input", { bubbles: true }));
-  }
-  form.dataset.typed = "";
-  form.querySelector(`[data-source="${source}"]`)?.dispatchEvent(new Event("change"));
-  if (source) markEdited(form, source);
-}
-
-/** A morph leaves what the user has typed, but these controls must show what the server has sent. */
-function showAsRendered(part) {
-  for (const control of part.querySelectorAll("input, textarea, option")) {
-    if ((control.closest("select") ?? control) === document.activeElement) continue;
-    if (control.matches("option")) control.selected = control.defaultSelected;
-    else if (control.type === "checkbox") control.checked = control.defaultChecked;
-    else control.value = control.defaultValue;
-  }
-}
-
-document.addEventListener("htmx:before:history:restore", () => {
-  isShownAgain = true;
-});
-
-document.addEventListener("htmx:before:swap", ({ detail: { ctx } }) => {
-  if (ctx.target !== document.body) return;
-  for (const form of document.querySelectorAll("main form[method=post]")) {
-    if (form.id && (form.matches("[data-typed]") || form === ctx.sourceElement)) saveDraft(form);
-    // The next page may have a form with the same ID, which the morph would leave as it is.
-    delete form.dataset.typed;
-    form.ariaBusy = null;
-    form.reset();
-  }
-});
+addEventListener("beforeunload", (event) => !isDiscarding && hasInput() && event.preventDefault());
 
 document.addEventListener("htmx:after:swap", ({ detail: { ctx } }) => {
-  const source = ctx?.sourceElement?.dataset?.source;
-  if (source) showAsRendered(document.querySelector(`[data-source]:not([data-source="${source}"])`));
-  else if (ctx?.target === document.body) enterPage(ctx.request.method);
-  else return;
-  // A morph does not open details.
-  document.querySelector("details[data-open]")?.setAttribute("open", "");
+  if (ctx?.target !== document.body || isShownAgain) return;
+  scrollTo(0, 0);
+  (document.getElementById("refusal") ?? document.querySelector("h1"))?.focus();
+  if (hasPreviewEntry || !document.getElementById("cancel")) return;
+  history.pushState(history.state, "");
+  hasPreviewEntry = true;
 });
 
-function enterPage(method) {
-  const isSamePath = shownPath === location.pathname;
-  shownPath = location.pathname;
-  for (const form of document.querySelectorAll("main form[id]")) {
-    if (isShownAgain || (isSamePath && method === "GET" && form.dataset.keeps)) restoreDraft(form);
-    // The answer to a form repeats its input.
-    else if (method === "POST") form.dataset.typed = "";
-    else drafts.delete(`${shownPath} ${form.id}`);
+document.addEventListener("htmx:before:history:restore", (event) => {
+  if (!hasPreviewEntry) return;
+  event.preventDefault();
+  hasPreviewEntry = false;
+  document.getElementById("cancel")?.click();
+});
+
+document.addEventListener("click", (event) => {
+  isDiscarding = event.target.id === "discard" && !event.ctrlKey && !event.metaKey;
+  // The second click of a double click may land on the answer, whose button at that place applies the change.
+  if (event.detail > 1 && event.target.closest?.("button")?.form?.method === "post") event.preventDefault();
+  else if (event.target.id === "cancel" && hasPreviewEntry) {
+    event.preventDefault();
+    history.back();
   }
-  if (!isShownAgain) document.getElementById("refusal")?.focus();
-  isShownAgain = false;
-}
-
-// The second click of a double click may land on the next page, whose button at that place applies the change.
-document.addEventListener(
-  "click",
-  (event) => {
-    if (event.detail > 1 && event.target.closest?.("button")?.form?.method === "post") event.preventDefault();
-  },
-  true,
-);
-
-const isPostForm = (element) => element.matches("form[method=post]");
-document.addEventListener("htmx:config:request", (event) => {
-  const { ctx } = event.detail;
-  if (isPostForm(ctx.sourceElement) && ctx.sourceElement.ariaBusy === "true") event.preventDefault();
-  if (ctx.request.submitter?.matches("[data-again]")) ctx.push = "false";
 });
-document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
-  if (isPostForm(ctx.sourceElement)) ctx.sourceElement.ariaBusy = "true";
+
+document.addEventListener("htmx:config:request", (event) => {
+  const form = event.detail.ctx.sourceElement;
+  if (form.ariaBusy === "true") event.preventDefault();
+  else if (form.matches("form[hx-boost]")) form.ariaBusy = "true";
 });
 document.addEventListener("htmx:finally:request", ({ detail: { ctx } }) => {
-  ctx.sourceElement.ariaBusy = null;
+  if (!ctx.hx?.redirect) ctx.sourceElement.ariaBusy = null;
+  if (ctx.target === document.body) isShownAgain = false;
 });
 
-// A file is fetched like a page, so that its button shows the wait, and a failure leaves the page as it is.
 document.addEventListener("htmx:before:response", async (event) => {
-  const { headers, raw } = event.detail.ctx.response;
-  const [, download] = /filename="(.+)"/.exec(headers.get("Content-Disposition") ?? "") ?? [];
-  if (download === undefined) return;
+  const { hx, response } = event.detail.ctx;
+  const [, download] = /filename="(.+)"/.exec(response.headers.get("Content-Disposition") ?? "") ?? [];
+  if (!hx.redirect && !download) return;
   event.preventDefault();
   notice(undefined);
-  const href = URL.createObjectURL(await raw.blob());
+  if (hx.redirect) return hasPreviewEntry ? location.replace(hx.redirect) : location.assign(hx.redirect);
+  const href = URL.createObjectURL(await response.raw.blob());
   Object.assign(document.createElement("a"), { href, download }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 });
@@ -151,15 +98,10 @@ function showTheme(form, theme) {
   for (const button of form.querySelectorAll("button")) button.ariaPressed = String(button.value === theme);
 }
 
-/** A page that has answered a form has a hidden button, which asks for it again and writes nothing. */
+/** A form that fills its page has a hidden button, which asks for the page again and writes nothing. */
 function showAgain() {
   const again = document.querySelector("[data-again]");
   isShownAgain = true;
   if (again) again.form.requestSubmit(again);
-  else
-    void htmx.ajax("GET", location.pathname + location.search, { target: document.body, swap: "outerMorph" });
+  else void htmx.ajax("GET", location.href, { target: document.body, swap: "outerMorph" });
 }
-
-document.addEventListener("htmx:finally:request", ({ detail: { ctx } }) => {
-  if (ctx.target === document.body) isShownAgain = false;
-});

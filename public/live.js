@@ -2,7 +2,7 @@
 
 const visibleEveryMs = 10_000;
 const retryRefreshMs = 3_000;
-/** A click without an answer after this time shows a notice. */
+/** A form without an answer after this time shows a notice. */
 const slowMs = 3_000;
 /** The server writes to the stream every 10 s, so a longer silence shows that it is gone. */
 const silentMs = 15_000;
@@ -37,13 +37,6 @@ function setStreamState(state, heardAt = 0) {
   if (isStreaming ? trouble : wasStreaming) notifyRegions("tick");
   showLive();
 }
-
-/** Whether leaving the page would lose something: typed input, or a preview of it. */
-function hasInput() {
-  return document.querySelector("form[data-typed], [data-again]") !== null;
-}
-
-addEventListener("beforeunload", (event) => hasInput() && event.preventDefault());
 
 /** The login page leads back here. If that would lose input, the banner asks for the new token instead. */
 function endLogin(mustStay = hasInput()) {
@@ -90,7 +83,7 @@ function refreshed(region) {
   showLive();
 }
 
-/** A notice about a click that failed; the next page removes it. Without `text` it has the page's own text for the key. */
+/** A notice about a form that failed; the next page removes it. Without `text` it has the page's own text for the key. */
 function notice(key, text) {
   const place = document.getElementById("notice");
   if (!place) return;
@@ -124,10 +117,8 @@ document.addEventListener("htmx:after:request", (event) => {
   // A proxy answers with its own login page, which must not replace ours.
   const isForeign = !ctx.text.includes('id="main"');
   if (status === 401 || (status === 403 && isForeign)) {
-    const mustStay = hasInput() || ctx.request.method === "POST";
-    if (ctx.hx.redirect && ctx.target === document.body && !mustStay) return;
     event.preventDefault();
-    return endLogin(mustStay);
+    return endLogin(hasInput() || ctx.request.method === "POST");
   }
   if (isRefresh) return status < 500 ? refreshed(ctx.sourceElement) : requestFailed(ctx);
   // The server has refused a form without reading it, or a proxy has not reached it, so only this page has the input.
@@ -149,7 +140,7 @@ function requestFailed(ctx) {
 
 document.addEventListener("submit", async (event) => {
   const { target: form, submitter } = event;
-  isLoggingOut = form.matches('[action$="/logout"]') && !hasInput();
+  if (form.matches('[action$="/logout"]')) markLogout(form);
   if (!form.closest("#expired")) return;
   event.preventDefault();
   const answer = await sendQuietly(form, submitter, "follow").catch(() => notice("away"));
@@ -159,6 +150,14 @@ document.addEventListener("submit", async (event) => {
   reportVisibility();
   notifyRegions("tick");
 });
+
+/** The controller may be down. It ends the session at the next request that has this cookie (routes/guard.ts). */
+function markLogout({ action }) {
+  isLoggingOut = !hasInput();
+  const path = new URL(action).pathname.replace(/\/logout$/, "") || "/";
+  // biome-ignore lint/suspicious/noDocumentCookie: cookieStore needs HTTPS, and may finish after the page has gone.
+  document.cookie = `metallb_logout=true; Path=${path}; Max-Age=86400; SameSite=Lax`;
+}
 
 function connect() {
   const workerUrl = document.getElementById("live")?.dataset.worker;
@@ -182,7 +181,13 @@ function connect() {
     missed.clear();
   });
   addEventListener("pagehide", () => setVisibility("closed"));
-  addEventListener("pageshow", (event) => event.persisted && reportVisibility());
+  addEventListener("pageshow", ({ persisted }) => {
+    // After Back, the browser shows a form from its cache, although that form may have saved a change since.
+    const isBack = performance.getEntriesByType("navigation")[0]?.type === "back_forward";
+    const isCached = persisted || (isBack && document.querySelector("[data-again]") !== null);
+    if (isCached && !hasInput()) location.reload();
+    else if (persisted) reportVisibility();
+  });
   setInterval(() => {
     if (document.hidden) return;
     setVisibility("visible");

@@ -7,10 +7,16 @@ const tabSilenceMs = 25_000;
 const visible = new Map();
 const ports = new Set();
 let state = "lost";
+/** A page can be this old when it connects, and has then missed the events since it was rendered. */
+const pageAgeMs = 5_000;
+let lastEventAt = 0;
 
 const stream = new EventStream(
   location.href,
-  (name) => postToAll({ name }),
+  (name) => {
+    lastEventAt = Date.now();
+    postToAll({ name });
+  },
   (now, heardAt) => {
     state = now;
     postToAll({ state, heardAt });
@@ -32,6 +38,7 @@ function closeIfUnwatched() {
 }
 
 self.onconnect = ({ ports: [port] }) => {
+  if (Date.now() - lastEventAt < pageAgeMs) port.postMessage({ name: "tick" });
   port.onmessage = ({ data: word }) => {
     if (word === "closed") ports.delete(port);
     else ports.add(port);

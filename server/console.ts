@@ -29,7 +29,7 @@ import { apiRoutes } from "./routes/api.ts";
 import type { ConsoleEnv, PageContext } from "./routes/context.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
 import { serveEvents } from "./routes/events.ts";
-import { readForms } from "./routes/forms.ts";
+import { readForms, redirectToDocument } from "./routes/forms.ts";
 import {
   identifyRequest,
   requireClusterWide,
@@ -114,7 +114,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.use(identifyRequest(portOf, logins, features));
   app.use(takeTurns(load));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
-  app.post("*", readForms());
+  app.post("*", readForms(), redirectToDocument);
   app.post("/preferences", savePreferences);
   app.route("/", loginRoutes(logins, tokens, options));
   app.route("/api/v1", apiRoutes(portOf, tokens, subPath));

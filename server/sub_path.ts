@@ -5,7 +5,7 @@ const pathAttributes = [
   ...["href", "src", "action", "formaction", "data-worker"],
   ...["hx-get", "hx-post", "hx-action", "hx-push-url", "hx-replace-url"],
 ];
-const pathHeaders = ["Location", "HX-Location", "HX-Redirect", "HX-Push-Url", "HX-Replace-Url"];
+const pathHeaders = ["Location", "HX-Redirect", "HX-Replace-Url"];
 
 /** `/metallb` for `https://example.net/metallb/`; empty at the root. */
 export function subPathOf(baseUrl: URL | undefined): string {

@@ -1,4 +1,5 @@
 /** The lists of `metallb get`. Their rows are those of the console and of `/api/v1`, and this file only chooses the columns. */
+
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import {
   allServiceRows,
@@ -9,6 +10,7 @@ import {
   type SpeakerRow,
   sessionRows,
   speakerRows,
+  whyWrongAs,
 } from "#core/report/mod.ts";
 import type { Words } from "#server/mod.ts";
 import type { ListName } from "./command.ts";
@@ -123,7 +125,9 @@ const peers: List<BgpSessionRow> = {
     "LOCAL-ASN": ({ myASN }) => myASN,
     "PEER-ASN": ({ peerASN }) => peerASN,
     "LAST-ERROR": ({ lastError }, { words }) =>
-      lastError?.why ? words.headline(lastError.why) : lastError?.text,
+      lastError?.why && (words.language !== "en" || whyWrongAs({ lastError }))
+        ? words.headline(lastError.why)
+        : lastError?.text,
   },
 };
 

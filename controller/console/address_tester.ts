@@ -50,7 +50,7 @@ export class AddressTester {
     if (!exists()) return undefined;
     // The next attempt to connect decides: the router may have been configured since the last one.
     const isDecided = (one: TestStep) =>
-      one.hasPassed || ("error" in one && (one.error?.at ?? 0) >= startedAt);
+      one.hasPassed || (one.step === "sessions" && (one.failingSince ?? 0) >= startedAt);
     await this.#until(stepsMs, () => testSteps(state, pool, undefined).every(isDecided));
     const steps = testSteps(state, pool, undefined);
     if (steps.some(({ hasPassed }) => !hasPassed)) return { verdict: "fails", steps };
@@ -78,7 +78,13 @@ export class AddressTester {
     let findings: Findings;
     let isRemoved: boolean;
     try {
-      findings = await this.#check(pool, this.#temporary, () => false);
+      await this.#until(arrivalMs, () => !isGone());
+      // The pool may serve only certain namespaces or Services.
+      const isRestricted = loop.state.config.pools.find(({ name }) => name === pool)?.serviceAllocation;
+      findings =
+        isRestricted && !loop.state.allocations.poolsFor(this.#temporary).includes(pool)
+          ? { verdict: "partly", service: this.#temporary, steps: [], isRestricted: true }
+          : await this.#check(pool, this.#temporary, () => false);
     } finally {
       isRemoved = (await remove()).ok;
       if (isRemoved) await this.#until(arrivalMs, isGone);

@@ -173,3 +173,17 @@ export function warningsOf(
     return [...others, ...stayingUnpinned(prediction, service), ...unmetPreference(prediction, service)];
   return [...own, ...others, ...(kind === "IPAddressPool" ? withoutFormerAddress(prediction) : [])];
 }
+
+/** The fields of a Service's spec that decide only its address and its nodes, and those that Kubernetes derives from them. */
+const predictedFields: ReadonlySet<string> = new Set([
+  ...["type", "loadBalancerIP", "loadBalancerClass", "externalTrafficPolicy", "healthCheckNodePort"],
+  ...["ipFamilies", "ipFamilyPolicy", "clusterIPs"],
+]);
+
+/** Every other field, such as the selector, decides which requests reach which Pods. A prediction does not know that. */
+export function unpredictedEdits(before: KubeObject, after: KubeObject): Reason[] {
+  const [one = {}, other = {}] = [before.spec, after.spec] as (Record<string, unknown> | undefined)[];
+  return Object.keys({ ...one, ...other })
+    .filter((name) => !predictedFields.has(name) && !Bun.deepEquals(one[name], other[name]))
+    .map((name) => reason("predict.service-field", { field: `spec.${name}` }));
+}

@@ -1,5 +1,6 @@
 import { peersOfPool } from "#core/config/mod.ts";
 import {
+  configurationWith,
   existingPeer,
   firstAddresses,
   freePoolName,
@@ -13,22 +14,24 @@ import {
   type SetupObject,
   type SetupPlan,
   type SetupRequest,
+  testSteps,
 } from "#core/setup/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type {
-  ActionPort,
   AddressTest,
   Change,
   ConsolePort,
   RangeCheck,
   SetupFailure,
   SetupPort,
+  SetupPreview,
   Suggestion,
 } from "#server/ports.ts";
 import type { ControllerContext } from "../features/mod.ts";
 import { speakerTokenIn } from "../speaker_token.ts";
 import { AddressTester } from "./address_tester.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
+import type { UserActions } from "./user_actions.ts";
 
 /** The network is scanned at most once in this time, however often the page is opened. */
 const scanKeptMs = 10_000;
@@ -51,7 +54,7 @@ export class Setup implements SetupPort {
   constructor(
     private readonly context: ControllerContext,
     private readonly port: Pick<ConsolePort, "recordWriter">,
-    private readonly actions: ActionPort,
+    private readonly actions: UserActions,
   ) {
     const token = speakerTokenIn(context.options.speakerTokenFile, context.clock);
     this.#probes = new SpeakerProbes(token, context.loop.state);
@@ -121,15 +124,27 @@ export class Setup implements SetupPort {
     return planSetup(this.context.loop.state, request);
   }
 
+  async preview(token: string, objects: readonly SetupObject[]): Promise<SetupPreview | SetupFailure> {
+    const lines: SetupPreview["lines"][number][] = [];
+    for (const object of objects) {
+      const tried = await this.actions.preview(token, creationOf(object));
+      if (!tried.ok) return { made: [], refused: object, refusal: tried.refusal };
+      if (lines.length > 0) lines.push({ is: "added", text: "---" });
+      lines.push(...tried.value.lines);
+    }
+    const { state } = this.context.loop;
+    const configuration = state.configuration && configurationWith(state, state.configuration, objects);
+    const prediction = await this.actions.predict(
+      configuration ? { type: "configuration", configuration } : { type: "tick" },
+    );
+    return { effects: prediction.effects(Infinity), outcome: prediction.outcome(), lines };
+  }
+
   async create(
     token: string,
     username: string,
     objects: readonly SetupObject[],
   ): Promise<SetupFailure | undefined> {
-    for (const object of objects) {
-      const tried = await this.actions.preview(token, creationOf(object));
-      if (!tried.ok) return { made: [], refused: object, refusal: tried.refusal };
-    }
     for (const [index, object] of objects.entries()) {
       const sending = () => this.port.recordWriter?.(object.kind, object.metadata.name, username);
       const done = await this.actions.apply(token, creationOf(object), sending);
@@ -147,7 +162,13 @@ export class Setup implements SetupPort {
   }
 
   lastTest(pool: string): AddressTest | undefined {
-    return this.#tests.get(pool);
+    const test = this.#tests.get(pool);
+    if (test?.verdict !== "fails") return test;
+    const hasFailedStep = test.steps.some(({ hasPassed }) => !hasPassed);
+    // The steps of a Service that was made for the test cannot be looked at again.
+    if (!hasFailedStep || test.temporary) return test;
+    const steps = testSteps(this.context.loop.state, pool, test.service);
+    return { ...test, steps, isOutdated: steps.every(({ hasPassed }) => hasPassed) };
   }
 
   routerSides(pool: string): RouterSide[] {

@@ -41,7 +41,7 @@ import type {
 import type { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
 import { lineDiff } from "./line_diff.ts";
-import { faultsOf, isIneffective, secretFaults, warningsOf } from "./object_faults.ts";
+import { faultsOf, isIneffective, secretFaults, unpredictedEdits, warningsOf } from "./object_faults.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
 import { checkSize, shownPart, shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
@@ -117,7 +117,7 @@ export class UserActions implements ActionPort {
   async whatIf(node: string, event: NodeEvent): Promise<NodeOutcome> {
     // If the Pods cannot be listed, none would be set NotReady.
     const marked = event === "fails" ? await this.deadPods?.predict(node)?.catch(() => []) : undefined;
-    return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node, marked);
+    return (await this.predict(eventOfNode(this.state, node, event))).nodeOutcome(node, marked);
   }
 
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<TriedService>> {
@@ -157,11 +157,13 @@ export class UserActions implements ActionPort {
       const isPeer = after && configuration && target.kind === "BGPPeer";
       const rejected = isPeer ? await secretFaults(client, after, configuration) : [];
       // The speakers keep the previous version of a rejected peer, so nothing changes.
-      const prediction = await this.#predict(
+      const prediction = await this.predict(
         rejected.length > 0 ? { type: "tick" } : this.#eventOf(target, after),
       );
       // The preview counts the Services by what happens to them, so it needs them all.
       const effects = prediction.effects(Infinity);
+      if (target.kind === "Service" && before && after)
+        effects.unknown.push(...unpredictedEdits(before, after));
       return {
         target,
         text,
@@ -206,7 +208,7 @@ export class UserActions implements ActionPort {
       const owner = isOn
         ? undefined
         : ownerOf(await client.get(resources.configMaps, safeModeName, namespace));
-      const prediction = await this.#predict({ type: "safeMode", isOn });
+      const prediction = await this.predict({ type: "safeMode", isOn });
       return { ...safeModeOutcome(prediction), isOn, owner, outcome: prediction.outcome() };
     });
   }
@@ -333,7 +335,7 @@ export class UserActions implements ActionPort {
   }
 
   /** Predicts the effects of an event. It pauses regularly, so that a large cluster does not block the controller's other work. */
-  #predict(event: ClusterEvent): Promise<Prediction> {
+  predict(event: ClusterEvent): Promise<Prediction> {
     return this.#predictions.run(() => this.#predictInSlices(event));
   }
 

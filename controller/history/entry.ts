@@ -79,8 +79,9 @@ export function identityOf(
 
 /** Returns the entry with what another record of the same fact adds to it, or the entry itself if that adds nothing. */
 export function completed(entry: Entry, other: Entry): Entry {
-  // A speaker's entry may have grown, and the cause of a session's end may have become known.
-  const isLater = other.count > entry.count || (other.why !== undefined && entry.why === undefined);
+  // A speaker's entry may have grown, and the real cause of a session's end may have replaced its first error.
+  const isExplained = ({ why, text }: Entry): boolean => why !== undefined && text === undefined;
+  const isLater = other.count > entry.count || (isExplained(other) && !isExplained(entry));
   if (isLater) return { ...other, era: entry.era };
   const { user = other.user, manager = other.manager, affects = other.affects } = entry;
   const isSame = isEqual([user, manager, affects], [entry.user, entry.manager, entry.affects]);

@@ -1,7 +1,9 @@
 /** Finds one page of the history's entries that match a query, the newest first. */
+
 import type { Database } from "bun:sqlite";
-import { type HistoryQuery, type HistorySubject, kindsIn } from "#core/report/mod.ts";
+import { type HistoryKind, type HistoryQuery, type HistorySubject, kindsIn } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { words } from "#server/mod.ts";
 
 export const newestFirst = "ORDER BY era DESC, at DESC, id DESC";
 export const hasSubject = "id IN (SELECT entry FROM subject WHERE name = ?)";
@@ -59,9 +61,22 @@ function conditionOf(query: HistoryQuery): { where: string; values: (string | nu
       ? `${ownServices(namespaces)} OR name GLOB 'node:*' OR name GLOB 'address:*' AND
          (SELECT body ->> 'count' FROM entry AS found WHERE found.id = subject.entry) = 1`
       : "TRUE";
-    demand(`id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))`, wanted, ...ranges);
+    // A tenant does not see who has made a change.
+    const author = namespaces ? "''" : "lower(concat_ws(' ', body ->> 'user', body ->> 'manager'))";
+    demand(
+      `(id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))
+        OR kind IN (SELECT value FROM json_each(?)) OR instr(${author}, ?) > 0)`,
+      ...[wanted, ...ranges, JSON.stringify(kindsNamed(wanted)), wanted],
+    );
   }
   return { where: conditions.join(" AND "), values };
+}
+
+/** The kinds of entries whose title has the text, in any language. */
+function kindsNamed(text: string): HistoryKind[] {
+  const hasText = (kind: HistoryKind, language: "en" | "ko"): boolean =>
+    words(language).t(`history.kind.${kind}`).toLowerCase().includes(text);
+  return kindsIn("all").filter((kind) => kind.includes(text) || hasText(kind, "en") || hasText(kind, "ko"));
 }
 
 /** Service names are sorted in the index: a range covers all Services of a namespace. */

@@ -205,9 +205,10 @@ describe("HistoryRecorder", () => {
 
   test("a session's end gets its real cause when that is known, and the state at the start is no change", async () => {
     const down = { state: "Idle", period: 2, downSince: clock.now() + 1_000 } as const;
-    const why = reason("bgp.session-down", { peer: "tor" });
+    const why = reason("bgp.other-as", { peer: "tor" });
+    const passing = { at: 0, text: "reset", why: reason("session.connection-lost") };
     await report([speakerState({ sessions: [session({ period: 1 })] })]);
-    await report([speakerState({ sessions: [session({ ...down, lastError: { at: 0, text: "reset" } })] })]);
+    await report([speakerState({ sessions: [session({ ...down, lastError: passing })] })]);
     expect(rows({ group: "sessions" })).toMatchObject([{ kind: "session-down", text: "reset", upSince: 0 }]);
     await report([speakerState({ sessions: [session({ ...down, lastError: { at: 0, text: "AS", why } })] })]);
     await report([speakerState({ sessions: [session({ period: 3, since: clock.now() })] })]);

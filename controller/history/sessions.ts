@@ -1,5 +1,7 @@
 /** Records when a node's BGP sessions come up and end. */
+
 import type { BgpSessionRow, SpeakerState } from "#core/cluster/mod.ts";
+import { whyWrongAs } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Entry } from "./entry.ts";
 
@@ -43,15 +45,22 @@ export class SessionRecorder {
     if (isUp) this.add({ ...entry, kind: "session-up", ...outage });
     // A session that was never up has not ended.
     else if (before?.isUp) {
-      period.ended = { ...entry, kind: "session-down", upSince: before.since, text: lastError?.text };
+      period.ended = {
+        ...entry,
+        kind: "session-down",
+        upSince: before.since,
+        why: lastError?.why,
+        text: lastError?.text,
+      };
       this.add(period.ended);
     }
   }
 
   /** A router may refuse the first attempts for a passing reason, and name the real one only later. */
-  #explain(period: Period, { lastError }: Session): void {
-    if (!period.ended || !lastError?.why) return;
-    this.add({ ...period.ended, why: lastError.why, text: undefined });
+  #explain(period: Period, session: Session): void {
+    const why = whyWrongAs(session);
+    if (!period.ended || !why) return;
+    this.add({ ...period.ended, why, text: undefined });
     period.ended = undefined;
   }
 }

@@ -5,7 +5,9 @@ import {
   endedAt,
   type IncidentRecord,
   Observer,
+  type Outage,
   observeEveryMs,
+  podLossesIn,
   visibilityOf,
 } from "#core/incidents/mod.ts";
 import { type WallMs, WallOffset } from "#core/time/mod.ts";
@@ -32,6 +34,8 @@ export class IncidentRecorder {
   readonly #listeners: (() => void)[] = [];
   #shown = emptyRecord;
   #revision = 0;
+  /** The outages that had not ended when another controller stored them. */
+  #inherited: Outage[] = [];
   #observedAt: WallMs = 0;
   /** This is set while at least half of the speakers are unreachable, and says whether the API server has answered since. */
   #isolationCheck: { isAnswered: boolean } | undefined;
@@ -94,6 +98,7 @@ export class IncidentRecorder {
     const { loop } = this.context;
     const now = this.#now();
     const observer = this.#observer;
+    this.#recallPodLosses();
     if (visibilityOf(loop.state) !== "doubtful") this.#isolationCheck = undefined;
     const isNewCheck = !this.#isolationCheck && visibilityOf(loop.state) === "doubtful";
     if (isNewCheck) this.context.spawn(this.#askApiServer());
@@ -102,6 +107,14 @@ export class IncidentRecorder {
     this.#observedAt = now;
     this.#observing.within(isNewCheck || observer.isWaiting ? observeGapMs : observeEveryMs);
     this.#publish();
+  }
+
+  /** Only a controller that has seen a Service's last Pod go knows how that happened. Its outage has kept that knowledge. */
+  #recallPodLosses(): void {
+    const { loop } = this.context;
+    if (this.#inherited.length === 0 || visibilityOf(loop.state) === "blind") return;
+    const services = podLossesIn(loop.state, this.#inherited.splice(0));
+    if (services.length > 0) loop.send({ type: "podLosses", services });
   }
 
   /**
@@ -169,7 +182,9 @@ export class IncidentRecorder {
     // The other controller's clock may have been set ahead after its last write.
     const leader = other && { holder: other.holder, until: Math.min(other.renewedAt, now) - unwrittenMs };
     try {
-      this.#observer.learn(decode(text, leader), now);
+      const stored = decode(text, leader);
+      this.#observer.learn(stored, now);
+      this.#inherited = stored.outages.filter(({ isOpen }) => isOpen);
     } catch (error) {
       this.context.log.warn("the stored incidents are unreadable, and will be replaced", {
         error: String(error),

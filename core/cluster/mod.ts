@@ -12,7 +12,7 @@ export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { packedEntry, recordedWithinMs, withRecentHistory } from "./history_entries.ts";
 export { subnetLeftBy } from "./lossy_cards.ts";
-export { podLosses } from "./lost_pods.ts";
+export { type PodLoss, podLosses } from "./lost_pods.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export * from "./networks.ts";
 export { busierRate, type NodeRates } from "./node_rates.ts";
@@ -56,7 +56,7 @@ export {
 } from "./report_lists.ts";
 export { ReportTimes } from "./report_times.ts";
 export { ReportedFacts } from "./reported_facts.ts";
-export { whyDown } from "./reported_rows.ts";
+export { whyDown, withLastError } from "./reported_rows.ts";
 export { type ComponentName, effectOfMissingRight, hidesSafeMode, otherConfigResources } from "./rights.ts";
 export { isSessionAwaited, nextEstablishedOn, type SessionIdentity, sessionHistories } from "./rollout.ts";
 export { factsInSafeMode, featuresKeptInKernel, isSafeMode, safeModeName } from "./safe_mode.ts";

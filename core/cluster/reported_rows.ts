@@ -2,8 +2,9 @@
  * Indexes one speaker's report by address and by Service, and finds which of them each new report changes. A "proof" is the API's
  * name for a result of the delivery check, which tests whether traffic for an address reaches a Pod.
  */
+
 import { isEqual } from "#core/equal/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { type Reason, type ReasonCode, reason, withCause } from "#core/reason/mod.ts";
 import type { AddressRecord } from "./shapes/address_record.ts";
 import type { AddressProof } from "./shapes/proofs.ts";
 import type { SpeakerState } from "./shapes/speaker_state.ts";
@@ -173,11 +174,18 @@ function missingOfRecord(
   return state === "pending" || state === "blocked" ? [{ node, protocol, why }] : none;
 }
 
+type LastError = Pick<NonNullable<Session["lastError"]>, "text" | "why">;
+
 /** The reason to show for a BGP session that is not established. */
-export function whyDown({ peer, lastError }: Session): Reason {
+export function whyDown({ peer, lastError }: { peer: string; lastError?: LastError }): Reason {
   return lastError
-    ? reason("bgp.session-failing", { peer, error: lastError.text })
+    ? withLastError("bgp.session-failing", { peer }, lastError)
     : reason("bgp.session-down", { peer });
+}
+
+/** A reason that quotes a session's last error as `{error}`, with its cause for other languages. */
+export function withLastError(code: ReasonCode, params: Reason["params"], { text, why }: LastError): Reason {
+  return why ? withCause(code, { ...params, error: text }, why) : reason(code, { ...params, error: text });
 }
 
 /** Compares two announcements without their counters. */

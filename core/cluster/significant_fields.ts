@@ -27,7 +27,15 @@ const steadyParts: {
   sessions: (all) =>
     all.map((each) => [
       [each.peer, each.address, each.peerASN, each.families?.map(({ family }) => family)],
-      [each.state, each.since, each.downSince, each.lastError, each.lacksGracefulRestart, each.bfd],
+      [
+        each.state,
+        each.since,
+        each.downSince,
+        each.lastError,
+        each.hasTimedOut,
+        each.lacksGracefulRestart,
+        each.bfd,
+      ],
     ]),
 };
 

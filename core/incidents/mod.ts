@@ -13,6 +13,7 @@ export { withoutSymptoms } from "./joint_faults.ts";
 export { wasIsolated } from "./node_faults.ts";
 export { Observer, observeEveryMs } from "./observer.ts";
 export { createdAtOf, isServicesOwn, visibilityOf } from "./outage_evidence.ts";
+export { podLossesIn } from "./pod_losses.ts";
 export { isForecastCode, withPreventable } from "./prevention.ts";
 export {
   emptyRecord,

@@ -20,8 +20,8 @@ export type ParameterKind =
   | "plain"
   | "private";
 
-const plain = `absent address advertisement announcer asked by character cidr class count duration family feature first from full
-  gateway having held hostName inside interface interfaces lacking length limit mac manager node nodePort nodes ours owner ownMac peer peers percent plain
+const plain = `absent address advertisement announcer asked by character cidr class count duration family feature field first from full
+  gateway having held hostName inside interface interfaces lacking length limit mac manager node nodePort nodes notification ours owner ownMac peer peers percent plain
   point port prefix present protocol proxy range reference second selector served server subnet subnets successor text to total type
   until used value wanted winner workload`;
 
@@ -60,6 +60,7 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "pool.unknown": { pool: "plain", known: "pools" },
   "predict.pinned": { setting: "plain" },
   "prefix.overlap": { other: "pool" },
+  "setup.peer-gets-pools": { known: "pools" },
   "service.external-ip-of-other": { setting: "plain" },
   "service.other-pool-asked": { actual: "pool" },
   "service.request-unmet": { setting: "plain" },

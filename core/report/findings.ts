@@ -15,6 +15,7 @@ import { rowOf } from "#core/problem/mod.ts";
 import { clusterOf, parseFacts } from "./nodes.ts";
 import { grouped } from "./problems/detected.ts";
 import { namedNodes } from "./speakers.ts";
+import { unmetWishes } from "./unmet_wishes.ts";
 
 /** Where a BGPPeer names the Secret with its password. */
 export const secretPath = "spec.passwordSecret.name";
@@ -74,7 +75,7 @@ export function findingsOf(state: ClusterState): ConfigFinding[] {
   const shown = ofLeader.filter(
     ({ name, why }) => !isIgnored(why, state.allocations.view(name)?.annotations),
   );
-  return [...lintFindings(state), ...shown];
+  return [...lintFindings(state), ...shown, ...unmetWishes(state)];
 }
 
 function lintFacts(state: ClusterState): LintFacts {

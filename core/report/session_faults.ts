@@ -8,7 +8,9 @@ import { clusterOf } from "./nodes.ts";
 const wrongAsCodes = ["bgp.other-as", "bgp.swapped-as", "bgp.own-as-refused"] as const;
 
 /** The reason if the session is down because the node and the router disagree about an AS number. */
-export function whyWrongAs({ lastError }: BgpSessionRow): (Reason & { code: ProblemCode }) | undefined {
+export function whyWrongAs({
+  lastError,
+}: Pick<BgpSessionRow, "lastError">): (Reason & { code: ProblemCode }) | undefined {
   const code = wrongAsCodes.find((each) => each === lastError?.why?.code);
   return code && { code, params: lastError?.why?.params ?? {} };
 }

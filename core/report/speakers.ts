@@ -15,6 +15,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { nodesApart, whyCordonKeepsTraffic } from "./cordons.ts";
 import { deadNodes } from "./dead_pods.ts";
@@ -219,7 +220,7 @@ function lostSessions(state: ClusterState, speaker: ReportingSpeaker): BgpSessio
     isUnknown: conditionOf(state, speaker) === "unknown" || undefined,
     since: silent.at,
     downSince: silent.at,
-    lastError: { at: silent.at, text },
+    lastError: { at: silent.at, text, why: reason("session.speaker-silent") },
     ...{ prefixesSent: 0, prefixesReceived: 0, flaps: 0, capabilities: [] },
   }));
 }

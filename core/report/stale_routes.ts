@@ -96,10 +96,10 @@ function heldFor(state: ClusterState, speaker: ReportingSpeaker): StaleRoutes | 
 /** If the speaker's hold timer has expired, its NOTIFICATION may be lost too, and the router's timer expires up to a KEEPALIVE later. */
 function heldAfterTimeout(state: ClusterState, { node }: ReportingSpeaker): StaleRoutes | undefined {
   const { sessions = [] } = state.speakers.announcers.stateOf(node) ?? {};
-  const held = sessions.flatMap(({ peer, downSince, lastError, flaps }) => {
+  const held = sessions.flatMap(({ peer, downSince, hasTimedOut, flaps }) => {
     // The hold timer also ends an attempt that gets no OPEN, but a router has routes only from a session that was up.
     if (flaps === 0 || downSince === undefined) return [];
-    if (!lastError?.text.includes("sent: Hold Timer Expired")) return [];
+    if (!hasTimedOut) return [];
     const { holdTimeMs = defaultHoldSeconds * 1_000 } =
       state.config.peers.find(({ name }) => name === peer) ?? {};
     return { peer, until: downSince + holdTimeMs / 3 };

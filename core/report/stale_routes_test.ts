@@ -119,11 +119,7 @@ test("a Service loses requests while a session outlives its card's carrier", () 
 });
 
 test("a Service loses requests until the router's hold timer has expired too", () => {
-  const lastError = {
-    at: now,
-    text: "NOTIFICATION sent: Hold Timer Expired (neither KEEPALIVE nor UPDATE for 90 s)",
-  };
-  const sessions = [session({ state: "Active", downSince: now, lastError, flaps: 1 })];
+  const sessions = [session({ state: "Active", downSince: now, hasTimedOut: true, flaps: 1 })];
   const cluster = afterStop({ pod: {}, isDead: false, state: "alive" }).speaker("c", {
     ...report,
     sessions,

@@ -17,6 +17,7 @@ export {
   nodeSubnet,
 } from "./free_range.ts";
 export {
+  configurationWith,
   existingPeer,
   freePoolName,
   planSetup,
@@ -27,4 +28,4 @@ export {
 } from "./plan.ts";
 export { type RouterSide, routerSide } from "./router_side.ts";
 export { serviceToTest, type TestStep, testSteps } from "./test_target.ts";
-export { normalized } from "./typed.ts";
+export { normalized, rangesIn } from "./typed.ts";

@@ -1,7 +1,14 @@
-import { type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
-import type { ConfigIssue, Resource } from "#core/config/mod.ts";
+import { type ClusterState, configurationAfter, type ValidatedConfiguration } from "#core/cluster/mod.ts";
+import {
+  type BgpPeer,
+  type Config,
+  type ConfigIssue,
+  parseRange,
+  peersOfPool,
+  type Resource,
+} from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { formatAddress } from "#core/net/mod.ts";
+import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { lintFindings, storedObject } from "#core/report/mod.ts";
 import { isDnsSubdomain } from "#core/schema/mod.ts";
@@ -54,13 +61,9 @@ export function planSetup(state: ClusterState, request: SetupRequest): SetupPlan
     const isDifferent = ([name, value]: [string, unknown]) => !isEqual(spec?.[name], value);
     return !objects.includes(object) && Object.entries(object.spec).some(isDifferent);
   });
-  const typos = typosIn(request);
+  const typos = [...typosIn(request), ...routerIssues(state, request)];
   if (!state.configuration) return { objects, taken, issues: typos, warnings: [] };
-  const nodes = [...state.nodes.values()];
-  const configuration = objects.reduce(
-    (before, object) => configurationAfter(before, nodes, { ...object, name: object.metadata.name, object }),
-    state.configuration,
-  );
+  const configuration = configurationWith(state, state.configuration, objects);
   const isOurs = ({ kind, name }: { kind: string; name: string }) =>
     objects.some((object) => object.kind === kind && object.metadata.name === name);
   const issues = configuration.issues.filter(isOurs).map((issue) => ({ ...issue, field: fieldOf(issue) }));
@@ -68,10 +71,67 @@ export function planSetup(state: ClusterState, request: SetupRequest): SetupPlan
     objects,
     taken,
     issues: [...typos, ...issues.filter(({ field }) => !typos.some((typo) => typo.field === field))],
-    warnings: lintFindings(state.after({ type: "configuration", configuration }))
-      .filter(isOurs)
-      .map(({ why }) => why),
+    warnings: [
+      ...lintFindings(state.after({ type: "configuration", configuration }))
+        .filter(isOurs)
+        .map(({ why }) => why),
+      ...(request.protocol === "bgp" ? unaskedRoutes(configuration.config, wanted, objects) : []),
+    ],
   };
+}
+
+/** The configuration after the objects have been created. */
+export function configurationWith(
+  state: ClusterState,
+  configuration: ValidatedConfiguration,
+  objects: readonly SetupObject[],
+): ValidatedConfiguration {
+  const nodes = [...state.nodes.values()];
+  return objects.reduce(
+    (before, object) => configurationAfter(before, nodes, { ...object, name: object.metadata.name, object }),
+    configuration,
+  );
+}
+
+/** An advertisement that names no peers sends its pools to every router. */
+function unaskedRoutes(
+  config: Config,
+  wanted: readonly SetupObject[],
+  created: readonly SetupObject[],
+): Reason[] {
+  const nameOf = (objects: readonly SetupObject[], kind: SetupObject["kind"]): string | undefined =>
+    objects.find((object) => object.kind === kind)?.metadata.name;
+  const [pool = "", newPeer] = [nameOf(wanted, "IPAddressPool"), nameOf(created, "BGPPeer")];
+  const pools = config.pools
+    .map(({ name }) => name)
+    .filter((name) => name !== pool && peersOfPool(config, name).some((peer) => peer === newPeer));
+  const peers = peersOfPool(config, pool).filter((peer) => peer !== nameOf(wanted, "BGPPeer"));
+  return [
+    ...(pools.length > 0 ? [reason("setup.peer-gets-pools", { known: pools.join(", ") })] : []),
+    ...(peers.length > 0 ? [reason("setup.pool-to-peers", { peers: peers.join(", ") })] : []),
+  ];
+}
+
+/** What makes a valid BGPPeer useless for the request. */
+function routerIssues(
+  state: ClusterState,
+  { protocol, peerAddress: address, addresses }: SetupRequest,
+): SetupIssue[] {
+  const router = protocol === "bgp" ? parseAddress(address) : undefined;
+  if (!router) return [];
+  const node = state.nodes.values().find(({ internalIPs }) => internalIPs.some((ip) => ip === address));
+  if (node)
+    return [{ field: "peerAddress", why: reason("setup.router-is-node", { address, node: node.name }) }];
+  const hasOtherFamily = rangesIn(addresses)
+    .map(parseRange)
+    .some((range) => "first" in range && range.first.family !== router.family);
+  if (!hasOtherFamily || peerAt(state, address)?.dualStackAddressFamily) return [];
+  const family = router.family === "ipv4" ? "IPv6" : "IPv4";
+  return [{ field: "addresses", why: reason("setup.other-family", { address, family }) }];
+}
+
+function peerAt({ config }: ClusterState, address: string): BgpPeer | undefined {
+  return config.peers.find(({ peerAddress }) => peerAddress && formatAddress(peerAddress) === address);
 }
 
 /** What the API server's schema would refuse, so that the configuration's own rules do not check it. */
@@ -107,9 +167,7 @@ function objectsOf(state: ClusterState, request: SetupRequest): SetupObject[] {
   const spec = { ipAddressPools: [request.pool] };
   if (request.protocol === "layer2") return [{ ...named, kind: "L2Advertisement", spec }, pool];
   const { peerAddress } = request;
-  const known = state.config.peers.find(
-    (one) => one.peerAddress && formatAddress(one.peerAddress) === peerAddress,
-  );
+  const known = peerAt(state, peerAddress);
   const peer: SetupObject = {
     apiVersion: "metallb.io/v1beta2",
     kind: "BGPPeer",

@@ -1,8 +1,8 @@
-import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
+import type { BgpSessionRow, ClusterState, Instant } from "#core/cluster/mod.ts";
 import { peersOfPool } from "#core/config/mod.ts";
 import { compareText } from "#core/equal/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import { serviceRow, sessionRows } from "#core/report/mod.ts";
+import { expectedSessions, serviceRow, sessionRows } from "#core/report/mod.ts";
 
 /** What the cluster's state says about the way to an address. */
 export type TestStep = { readonly hasPassed: boolean; readonly why?: Reason } & (
@@ -11,6 +11,8 @@ export type TestStep = { readonly hasPassed: boolean; readonly why?: Reason } & 
       readonly up: number;
       readonly total: number;
       readonly error?: BgpSessionRow["lastError"];
+      /** The time of the oldest last error among the sessions that are down. It is absent while a node has not tried yet. */
+      readonly failingSince?: Instant;
     }
   | { readonly step: "address"; readonly address: string }
   | { readonly step: "layer2" | "bgp" | "unannounced"; readonly nodes: readonly string[] }
@@ -31,8 +33,7 @@ export function serviceToTest(state: ClusterState, pool: string): string | undef
 /** Ends at the first step that fails. Without a Service there is only the step of the sessions. */
 export function testSteps(state: ClusterState, pool: string, service: string | undefined): TestStep[] {
   const peers = peersOfPool(state.config, pool);
-  const steps =
-    peers.length === 0 ? [] : [sessionStep(sessionRows(state).filter(({ peer }) => peers.includes(peer)))];
+  const steps = peers.length === 0 ? [] : [sessionStep(state, peers)];
   if (service === undefined) return steps;
   const { addresses: [address = ""] = [], announcers = [], pending: why } = serviceRow(state, service) ?? {};
   if (!address) return [...steps, { step: "address", address, hasPassed: false, why }];
@@ -43,9 +44,25 @@ export function testSteps(state: ClusterState, pool: string, service: string | u
   return steps;
 }
 
-function sessionStep(sessions: readonly BgpSessionRow[]): TestStep {
+/** A speaker that has not yet reported a new session counts, too. */
+function sessionStep(state: ClusterState, peers: readonly string[]): TestStep {
+  const isOfPool = ({ peer }: { peer: string }): boolean => peers.includes(peer);
+  const sessions = sessionRows(state).filter(isOfPool);
+  const unreported = [...expectedSessions(state)].flatMap(([node, expected]) =>
+    expected
+      .filter(isOfPool)
+      .filter(({ peer }) => !sessions.some((one) => one.node === node && one.peer === peer)),
+  );
   const down = sessions.filter(({ state }) => state !== "Established");
-  const [up, total] = [sessions.length - down.length, sessions.length];
-  const [error] = down.flatMap(({ lastError }) => lastError ?? []).sort((a, b) => b.at - a.at);
-  return { step: "sessions", up, total, error, hasPassed: total > 0 && up === total };
+  const [up, total] = [sessions.length - down.length, sessions.length + unreported.length];
+  const errors = down.flatMap(({ lastError }) => lastError ?? []).sort((a, b) => b.at - a.at);
+  const failingSince = errors.length === total - up ? errors.at(-1)?.at : undefined;
+  return {
+    step: "sessions",
+    up,
+    total,
+    error: errors[0],
+    failingSince,
+    hasPassed: total > 0 && up === total,
+  };
 }

@@ -1,4 +1,5 @@
 /** The paths of `/api/v1`: parameters, answers, and where the answers come from. */
+
 import * as v from "valibot";
 import { issueSchema, moveSchema, sessionSchema } from "#core/cluster/shapes/mod.ts";
 import * as shapes from "#core/report/shapes/mod.ts";
@@ -6,6 +7,7 @@ import { explanationOf } from "../explanation.ts";
 import { words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 import type { Features } from "../routes/context.ts";
+import { findSessions, findSpeakers } from "../routes/network_lists.ts";
 import { findRoutes, peerSessions } from "../routes/peer_page.ts";
 import {
   availabilitySchema,
@@ -18,6 +20,7 @@ import {
   pastSchema,
   poolSchema,
   routeSchema,
+  searchedSchema,
   serviceSchema,
 } from "../routes/query.ts";
 import { sortPools } from "../views/pool_order.ts";
@@ -139,8 +142,9 @@ export const operations: readonly Operation[] = [
   operation({
     path: "/bgp",
     summary: "All BGP sessions, with their BFD sessions and routes",
+    query: searchedSchema,
     answer: v.array(sessionSchema),
-    read: ({ port }) => port.sessions(),
+    read: ({ port, query }) => findSessions(port, parseQuery(searchedSchema, query)),
   }),
   operation({
     path: "/bgp/{peer}",
@@ -175,8 +179,9 @@ export const operations: readonly Operation[] = [
   operation({
     path: "/speakers",
     summary: "All speakers",
+    query: searchedSchema,
     answer: v.array(shapes.speakerSchema),
-    read: ({ port }) => port.speakers(),
+    read: ({ port, query }) => findSpeakers(port, parseQuery(searchedSchema, query)),
   }),
   operation({
     path: "/speakers/{node}",

@@ -3,6 +3,7 @@ import { poolAnnotations } from "#core/config/mod.ts";
 import { formLimits, LimitError } from "#core/input/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { valueText } from "#core/schema/mod.ts";
+import { rangesIn } from "#core/setup/mod.ts";
 import { parseYaml } from "#yaml/mod.ts";
 import { type EditorKind, type Field, fields } from "./fields.ts";
 
@@ -32,6 +33,14 @@ export function parseText(text: string): Parsed {
   } catch (cause) {
     return { fault: cause instanceof LimitError ? cause.why : (cause as Error).message };
   }
+}
+
+/** Whether two texts describe the same object, however they are formatted. */
+export function isSameObject(text: string, other: string | undefined): boolean {
+  if (other === undefined) return false;
+  if (text === other) return true;
+  const [one, two] = [parseText(text), parseText(other)];
+  return "value" in one && "value" in two && Bun.deepEquals(one.value, two.value);
 }
 
 /** What the editor's fields show for a text, or why they cannot show it. */
@@ -139,7 +148,9 @@ function set(document: Document, path: readonly string[], value: unknown): void 
 
 function stored(given: readonly string[], { type }: Field): unknown {
   const [first = ""] = given;
-  if (type === "lines" || type === "names") return given;
+  if (type === "ranges") return given.flatMap(rangesIn);
+  if (type === "lines") return given.flatMap((line) => line.split(/\s*,\s*/).filter(Boolean));
+  if (type === "names") return given;
   if (type === "block") return given.join("\n");
   if (type === "flag") return first === "true";
   if (type === "number") return /^\d+$/.test(first) ? Number(first) : first;

@@ -1,3 +1,4 @@
+import { stringify } from "yaml";
 import { annotationsOfKind, poolAnnotations, serviceAnnotations, type Translated } from "#core/config/mod.ts";
 import { pathOf, type WritableKind } from "../ports.ts";
 
@@ -15,8 +16,20 @@ export type FormKind = (typeof formKinds)[number];
 /** A Service has a form too, in the playground. */
 export type EditorKind = FormKind | "Service";
 
-/** `block`: a text of several lines; `lines`: one value per line; `pairs`: one `name=value` per line; `names`: names of objects of the kind `of`. */
-export type FieldType = "text" | "number" | "block" | "lines" | "flag" | "choice" | "names" | "pairs";
+/** The editor shows either the fields of an object or its YAML. */
+export type EditorView = "fields" | "text";
+
+/** `block`: a text of several lines; `lines`: one value per line; `ranges`: address ranges; `pairs`: one `name=value` per line; `names`: names of objects of the kind `of`. */
+export type FieldType =
+  | "text"
+  | "number"
+  | "block"
+  | "lines"
+  | "ranges"
+  | "flag"
+  | "choice"
+  | "names"
+  | "pairs";
 
 export interface Field {
   /** Path of the value in the object. */
@@ -57,11 +70,12 @@ function annotationFields(kind: EditorKind): Field[] {
   });
 }
 
-/** The common fields of each kind; everything else is edited as YAML beside them. */
+/** The common fields of each kind; everything else is edited as YAML. */
 export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
   IPAddressPool: [
-    spec("addresses", "lines", { unset: "192.168.1.240-192.168.1.250", isUsual }),
+    spec("addresses", "ranges", { unset: "192.168.1.240-192.168.1.250", isUsual }),
     spec("autoAssign", "flag", { unset: "true", isUsual }),
+    { path: ["spec", "serviceAllocation", "namespaces"], type: "lines", isUsual },
     spec("avoidBuggyIPs", "flag", { unset: "false" }),
     ...annotationFields("IPAddressPool"),
   ],
@@ -125,11 +139,12 @@ export function isFormKind(kind: string | undefined): kind is FormKind {
 }
 
 /** The Service that the playground starts with. */
-export const exampleService = `apiVersion: v1
+export function exampleService(namespace = "default"): string {
+  return `apiVersion: v1
 kind: Service
 metadata:
   name: my-app
-  namespace: default
+  namespace: ${stringify(namespace).trim()}
 spec:
   type: LoadBalancer
   selector:
@@ -137,6 +152,7 @@ spec:
   ports:
     - port: 80
 `;
+}
 
 const apiVersions: Partial<Record<FormKind, string>> = { BGPPeer: "metallb.io/v1beta2" };
 

@@ -14,13 +14,12 @@ import { formatCount, formatDuration, formatElapsed, formatShare, numberFormats 
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
-import { sessionCauseKey } from "./session_cause.ts";
 import { type Arguments, fill, hasPlaceholder } from "./template.ts";
 
 type Messages = typeof messagesEn;
 export type MessageKey = keyof Messages;
 
-/** The parameter `error` of these reasons is the English text of a session's last error. */
+/** The parameter `error` of these reasons is the English text of a session's last error. Other languages show its cause instead. */
 const withSessionError: readonly string[] = ["bgp.session-failing", "bgp.session-lost", "bgp.multihop"];
 
 /** Everything that a view needs for one language. */
@@ -39,7 +38,7 @@ export interface Words {
   /** The clause after "was down because". `code` is that of the problem that caused the outage. */
   outageCause(outage: { readonly code: string; readonly why?: Reason }, form?: "clause" | "sentence"): string;
   /** Why a BGP session has failed, without the protocol's own words. */
-  sessionCause(error: { readonly text: string; readonly why?: Reason }): string;
+  sessionCause(error: { readonly why?: Reason }): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
   remedy(problem: {
     readonly code: ProblemCode;
@@ -73,9 +72,7 @@ function wordsOf(language: Language): Words {
     };
     if (language === "en") return fill(template, params);
     const protocol = protocolsKo[String(params.protocol)];
-    const error =
-      withSessionError.includes(why.code) &&
-      messages[sessionCauseKey(String(params.error))].replace(/\.$/, "");
+    const error = withSessionError.includes(why.code) && (params.details ?? reasons["session.other"]);
     const text = fill(template, { ...params, ...(protocol && { protocol }), ...(error && { error }) });
     return text.replaceAll(hiddenValue, "(비공개)");
   };
@@ -112,8 +109,7 @@ function wordsOf(language: Language): Words {
         .find((text) => !hasPlaceholder(text));
       return exact ?? inForm(generalOutageCause(code)[language]);
     },
-    sessionCause: ({ text, why }) =>
-      why ? `${sentence(reasons[why.code], why)}.` : messages[sessionCauseKey(text)],
+    sessionCause: ({ why = reason("session.other") }) => sentence(reasons[why.code], why),
     remedy({ code, why = reason(code), helmValues }) {
       const text = remedyOf(code, why);
       return helmValues

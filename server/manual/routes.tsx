@@ -11,13 +11,16 @@ import { manualPage } from "./page.ts";
 
 export const manualRoutes: Hono<ConsoleEnv> = new Hono<ConsoleEnv>();
 
+manualRoutes.on("GET", ["/manual", "/manual/"], (c) =>
+  c.redirect(c.var.words.language === "ko" ? "/manual/ko/README.md" : "/manual/README.md", 303),
+);
+
 manualRoutes.get("/manual/:file{.+}", (c) => {
   const file = c.req.param("file");
   const page = manualPage(file);
   if (page) {
-    // Without htmx, the browser scrolls to a link's anchor by itself, and shows an example as a file.
     const article = (
-      <article class="manual" lang={file.startsWith("ko/") ? "ko" : "en"} hx-boost:inherited="false">
+      <article class="manual" lang={file.startsWith("ko/") ? "ko" : "en"}>
         {raw(page.html)}
       </article>
     );

@@ -2,7 +2,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { ServiceTry } from "#core/report/mod.ts";
 import type { RouterSide, SetupObject, SetupPlan, SetupRequest, TestStep } from "#core/setup/mod.ts";
-import type { Refusal } from "./actions.ts";
+import type { Preview, Refusal } from "./actions.ts";
 
 export interface Suggestion {
   /** A name that no pool has. */
@@ -33,6 +33,8 @@ export interface SetupFailure {
   refusal: Refusal;
 }
 
+export type SetupPreview = Pick<Preview, "effects" | "outcome" | "lines">;
+
 export interface AddressTest {
   /** `partly`: nothing failed, but something could not be tried. */
   verdict: "works" | "partly" | "fails";
@@ -42,6 +44,10 @@ export interface AddressTest {
   temporary?: "removed" | "left";
   /** Why no Service could be made. */
   refusal?: Refusal;
+  /** The pool gives no address to the Service that was made for the test, because it serves only certain Services. */
+  isRestricted?: true;
+  /** The steps that have failed would pass now. */
+  isOutdated?: boolean;
   steps: readonly TestStep[];
   address?: string;
   port?: number;
@@ -58,7 +64,9 @@ export interface SetupPort {
   /** Takes a few seconds. */
   check(addresses: string): Promise<RangeCheck>;
   plan(request: SetupRequest): SetupPlan;
-  /** Writes nothing unless the API server accepts every object in a dry run. */
+  /** Sends every object as a dry run, and predicts what they do together. */
+  preview(token: string, objects: readonly SetupObject[]): Promise<SetupPreview | SetupFailure>;
+  /** Ends at the first object that is refused. */
   create(token: string, username: string, objects: readonly SetupObject[]): Promise<SetupFailure | undefined>;
   /** Takes up to a minute. Does nothing if there is no such pool. */
   test(token: string, pool: string): Promise<void>;

@@ -33,13 +33,13 @@ describe("without a session", () => {
     expect([entered.status, entered.headers.get("Location")]).toEqual([303, "/services?search=web&page=2"]);
   });
 
-  test("a fragment or the stream makes htmx open the login page", async () => {
+  test("a fragment or the stream is not redirected to the login page", async () => {
     for (const [path, headers] of [
       ["/services", fragmentHeaders],
       ["/events", {}],
     ] as const) {
       const answer = await openConsole().get(path, headers);
-      expect([answer.status, answer.headers.get("HX-Redirect")]).toEqual([401, "/login"]);
+      expect([answer.status, answer.headers.get("Location")]).toEqual([401, null]);
     }
   });
 
@@ -405,9 +405,12 @@ describe("under a sub-path", () => {
     const location = async (path: string) => (await client.get(path)).headers.get("Location");
     expect(await location("/tools/metallb")).toBe("/tools/metallb/login");
     expect(await location("/tools/metallb/pools")).toBe("/tools/metallb/login?next=%2Fpools");
-    expect((await client.get("/tools/metallb/events")).headers.get("HX-Redirect")).toBe(
-      "/tools/metallb/login",
+    const saved = await client.post(
+      "/tools/metallb/preferences",
+      { theme: "dark" },
+      { "HX-Request": "true" },
     );
+    expect([saved.status, saved.headers.get("HX-Redirect")]).toEqual([204, "/tools/metallb/"]);
     const { headers } = await client.post("/tools/metallb/login", { token: goodToken, next: "/pools" });
     expect(headers.get("Location")).toBe("/tools/metallb/pools");
     expect(headers.getSetCookie()).toEqual([expect.stringContaining("; Path=/tools/metallb;")]);

@@ -5,7 +5,7 @@ import { formLimits, LimitError, parseJson } from "#core/input/mod.ts";
 import { objectKinds } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
-import { type EditorKind, type FormKind, formKinds, isFormKind } from "../editor/fields.ts";
+import { type EditorKind, type EditorView, type FormKind, formKinds, isFormKind } from "../editor/fields.ts";
 import type { Change } from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
@@ -43,13 +43,18 @@ export interface Draft {
 const ifText = v.fallback(v.optional(text), undefined);
 const draft = v.object({ kind: v.picklist(formKinds), name: ifText, opened: ifText });
 
-/** Reads the editor's form: its text, with the fields written into it if those were edited last. */
+/** Reads the editor's form: its text, with the fields written into it if those were shown. */
 export function parseDraft(form: Record<string, unknown>): Draft | undefined {
   const read = v.safeParse(draft, form);
   if (!read.success) return undefined;
   checkRepeatable(`${read.output.name}${read.output.opened}`);
   const text = editedText(form, read.output.kind);
   return text === undefined ? undefined : { ...read.output, text };
+}
+
+/** The view that the user has switched to, or else the one that the form was sent from. */
+export function viewOf({ view, source }: Record<string, unknown>): EditorView {
+  return (view ?? source) === "text" ? "text" : "fields";
 }
 
 function editedText(
@@ -76,6 +81,7 @@ export interface PlaygroundRequest {
   text: string;
   /** Nodes on which Pods are assumed, as typed; empty: all. */
   nodes: string;
+  view: EditorView;
 }
 
 /** Enough for the names of 1,000 nodes. */
@@ -85,7 +91,9 @@ const nodesLengthMax = 64 * 1024;
 export function parsePlayground(form: Record<string, unknown>): PlaygroundRequest | undefined {
   const text = editedText(form, "Service");
   const nodes = typeof form.nodes === "string" ? form.nodes : "";
-  return text === undefined || nodes.length > nodesLengthMax ? undefined : { text, nodes };
+  return text === undefined || nodes.length > nodesLengthMax
+    ? undefined
+    : { text, nodes, view: viewOf(form) };
 }
 
 export function changeOf({ kind, name, text, opened }: Draft): Change {

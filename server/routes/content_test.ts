@@ -83,7 +83,7 @@ describe("services", () => {
       'Waiting billing/ queue-3 Pool "first-pool" has no free IPv4 address: 11 of 11 are in use',
     );
     expect(text).toContain(
-      "Not announced media/ git-5 192.168.1.243 first-pool The Service has no endpoint that is ready",
+      "Not announced media/ git-5 192.168.1.243 Local first-pool The Service has no endpoint that is ready",
     );
   });
 
@@ -221,9 +221,7 @@ describe("annotations of pools", () => {
 
   test("the filter counts the search results, and the longest waiting come first", async () => {
     const { html } = await page("/services?search=sandbox", {}, annotated);
-    expect(seen(html)).toContain(
-      "All 5 Assigned 0 Waiting 5 Answering 0 Not checked 0 Down 0 Not announced 0",
-    );
+    expect(seen(html)).toContain("All 5 Waiting 5 Down 0 ");
     const waiting = "/services?search=sandbox&amp;state=pending&amp;sort=age&amp;order=descending";
     expect(html).toContain(`href="${waiting}"`);
     const listed = await page(waiting.replaceAll("&amp;", "&"), {}, annotated);

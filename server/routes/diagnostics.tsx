@@ -37,7 +37,6 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     if (!read.success) return await refuse(c, 422, t("refused.form"));
     const waitMs = probes.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
-    c.header("HX-Replace-Url", "/diagnostics");
     return await showPage(c, read.output, await diagnostics.probe(tokenOf(c), read.output));
   });
 

@@ -6,6 +6,7 @@ import { type CsvColumn, toCsv } from "../csv.ts";
 import { words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 import { sortPools } from "../views/pool_order.ts";
+import { findSessions, findSpeakers } from "./network_lists.ts";
 import { findRoutes } from "./peer_page.ts";
 import {
   listSchema,
@@ -14,6 +15,7 @@ import {
   parseQuery,
   poolSchema,
   routeSchema,
+  searchedSchema,
   serviceSchema,
 } from "./query.ts";
 
@@ -44,13 +46,17 @@ const lists: Record<string, List> = {
     shapes.layer2Columns,
     (port, query) => port.layer2({ search: parseQuery(listSchema, query).search, ...whole }).rows,
   ),
-  bgp: list(sessionSchema, shapes.sessionColumns, (port) => port.sessions()),
+  bgp: list(sessionSchema, shapes.sessionColumns, (port, query) =>
+    findSessions(port, parseQuery(searchedSchema, query)),
+  ),
   routes: list(
     shapes.routeSchema,
     shapes.routeColumns,
     (port, query) => findRoutes(port, { ...parseQuery(routeSchema, query), ...whole }).rows,
   ),
-  speakers: list(shapes.speakerSchema, shapes.speakerColumns, (port) => port.speakers()),
+  speakers: list(shapes.speakerSchema, shapes.speakerColumns, (port, query) =>
+    findSpeakers(port, parseQuery(searchedSchema, query)),
+  ),
   history: list(
     shapes.historyRowSchema,
     shapes.historyColumns,

@@ -1,4 +1,4 @@
-/** Reads the body of a form within its limits, before any route sees it. */
+/** What all forms have in common: the limits of their body, and the redirect that follows them. */
 
 import type { MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
@@ -52,3 +52,13 @@ function checkFieldCount(body: Buffer): void {
 export function notUnderstood(c: PageContext): Promise<Response> {
   return showMessage(c, 422, c.var.words.t("refused.title"), c.var.words.t("refused.form"));
 }
+
+/** htmx would follow a redirect and put the next page into this one. With this header, the browser loads it as a new document. */
+export const redirectToDocument: MiddlewareHandler<ConsoleEnv> = async (c, next) => {
+  await next();
+  const location = c.res.headers.get("Location");
+  if (location === null || c.req.header("HX-Request") === undefined) return;
+  c.res = new Response(null, { status: 204 });
+  c.res.headers.delete("Location");
+  c.header("HX-Redirect", location);
+};

@@ -1,15 +1,16 @@
 import type { Context, MiddlewareHandler } from "hono";
-import { getCookie, setCookie } from "hono/cookie";
-import type { Logins } from "../access/logins.ts";
+import { deleteCookie, getCookie, setCookie } from "hono/cookie";
+import { forgetSession, type Logins } from "../access/logins.ts";
+import type { Session } from "../access/sessions.ts";
 import { isTenantPath } from "../access/tenant_paths.ts";
 import { chooseLanguage, isLanguage, words } from "../i18n/mod.ts";
 import type { ConsolePort, Identity } from "../ports.ts";
 import { isTheme } from "../views/header.tsx";
-import { innerPath } from "../views/paths.ts";
 import { type ConsoleEnv, type Features, tokenOf } from "./context.ts";
+import { previousPage } from "./previous_page.ts";
 import { isFragment, showMessage } from "./show.tsx";
 
-export const cookies = { language: "metallb_language", theme: "metallb_theme" };
+export const cookies = { language: "metallb_language", theme: "metallb_theme", logout: "metallb_logout" };
 
 /** Sets the language and theme of the request, and its session if it has one. */
 export function identifyRequest(
@@ -27,26 +28,40 @@ export function identifyRequest(
     c.set("port", portOf(undefined));
     // The API checks bearer tokens itself, and more often.
     const isApi = c.req.path.startsWith("/api/");
-    const session = (await logins.sessionOf(c)) ?? (isApi ? undefined : await logins.proxiedSessionOf(c));
+    const session = (await ownSession(c, logins)) ?? (isApi ? undefined : await logins.proxiedSessionOf(c));
     c.set("session", session);
     c.set("port", portOf(session?.identity));
     await next();
   };
 }
 
+/** The browser sets a cookie when the user logs out, so that the logout takes effect even if its own request has reached no controller. */
+async function ownSession(c: Context, logins: Logins): Promise<Session | undefined> {
+  const session = await logins.sessionOf(c);
+  if (getCookie(c, cookies.logout) === undefined) return session;
+  deleteCookie(c, cookies.logout, { path: "/" });
+  if (c.req.path === "/logout") return session;
+  void logins.end(session);
+  // A login replaces the cookies itself.
+  if (c.req.path !== "/login") forgetSession(c);
+  return undefined;
+}
+
+/** These are no pages, so the login cannot lead back to them. */
+const partPaths: ReadonlySet<string> = new Set(["/events", "/strip", "/cached"]);
+
 /** Redirects users without a session to the login page, which leads back. */
 export const requireSession: MiddlewareHandler<ConsoleEnv> = async (c, next) => {
   if (c.var.session) return await next();
   c.header("Cache-Control", "no-store");
   const { pathname, search } = new URL(c.req.url);
-  // Only whole pages have a URL to return to after the login.
-  const isPart = isFragment(c) || pathname === "/events" || pathname === "/strip" || pathname === "/cached";
-  const login = isPart ? "/login" : `/login?next=${encodeURIComponent(pathname + search)}`;
   // htmx would follow a redirect, and replace a form with the login page.
-  if (!isPart && c.req.header("HX-Request") === undefined)
-    return c.redirect(pathname === "/" ? "/login" : login, 303);
-  c.header("HX-Redirect", login);
-  return c.text(c.var.words.t("login.title"), 401);
+  const isOfScript = isFragment(c) || c.req.header("HX-Request") !== undefined;
+  if (isOfScript || partPaths.has(pathname)) return c.text(c.var.words.t("login.title"), 401);
+  return c.redirect(
+    pathname === "/" ? "/login" : `/login?next=${encodeURIComponent(pathname + search)}`,
+    303,
+  );
 };
 
 /**
@@ -81,11 +96,5 @@ export async function savePreferences(c: Context): Promise<Response> {
   const options = { path: "/", maxAge: yearSeconds, httpOnly: true, sameSite: "Lax" } as const;
   if (isLanguage(language)) setCookie(c, cookies.language, language, options);
   if (isTheme(theme)) setCookie(c, cookies.theme, theme, options);
-  return c.redirect(previousPage(c), 303);
-}
-
-/** The page where the switch was used, from the Referer header; only its path is used. */
-function previousPage(c: Context): string {
-  const referer = URL.parse(c.req.header("Referer") ?? "");
-  return referer ? innerPath(referer.pathname + referer.search) : "/";
+  return c.redirect(previousPage(c) ?? "/", 303);
 }

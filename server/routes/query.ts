@@ -52,6 +52,7 @@ const page = v.exactOptional(upTo(pageMax), "1");
 const size = v.exactOptional(upTo(pageSizeMax), String(serviceQueryDefault.pageSize));
 const order = v.exactOptional(oneOf(["ascending", "descending"]), "ascending");
 
+export const searchedSchema = v.object({ search });
 export const listSchema = v.object({ search, page });
 
 export const serviceSchema = v.object({

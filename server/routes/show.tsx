@@ -27,7 +27,7 @@ export const refusalStatuses: Readonly<Record<Refusal["code"], Status>> = {
   away: 503,
 };
 
-/** htmx requests a part of a page with this header; whole pages, boosted links and the browser's history use `full`. */
+/** htmx requests a part of a page with this header; a form's answer is `full`. */
 export function isFragment(c: Context): boolean {
   return c.req.header("HX-Request-Type") === "partial";
 }

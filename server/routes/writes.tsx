@@ -3,21 +3,30 @@
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { isSameOutcome, type Owner } from "#core/report/mod.ts";
+import { isSameOutcome } from "#core/report/mod.ts";
 import { actionName } from "../action_name.ts";
-import { fieldsOfText } from "../editor/edit_text.ts";
-import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
-import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Preview, Refusal } from "../ports.ts";
+import { fieldsOfText, isSameObject } from "../editor/edit_text.ts";
+import { type EditorView, emptyText, exampleService, isFormKind } from "../editor/fields.ts";
+import type {
+  ActionPort,
+  Change,
+  ConsolePort,
+  ObjectName,
+  Outcome,
+  Preview,
+  Refusal,
+  StoredObject,
+} from "../ports.ts";
 import { AddressFormPage } from "../views/actions/address_form.tsx";
 import { Diff } from "../views/actions/diff.tsx";
-import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.tsx";
+import { EditorPage } from "../views/actions/editor.tsx";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
 import { OwnerNote, PreviewPage } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { WriteOutcome } from "../views/layout.tsx";
 import type { ConsoleSection } from "../views/navigation.tsx";
 import { Code, Section } from "../views/parts/blocks.tsx";
-import { editPath, objectPath } from "../views/paths.ts";
+import { objectPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import {
   type AddressRequest,
@@ -36,13 +45,15 @@ import {
   parseChange,
   parseDraft,
   parsePlayground,
+  viewOf,
 } from "./change.ts";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
 import { notUnderstood } from "./forms.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
+import { previousPage } from "./previous_page.ts";
 import { pathAfterWrite } from "./result_page.ts";
 import { RightsCache } from "./rights.ts";
-import { refusalStatuses, render, show, showRegion } from "./show.tsx";
+import { refusalStatuses, show, showRegion } from "./show.tsx";
 
 type Form = Record<string, unknown>;
 
@@ -60,7 +71,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     await next();
   });
 
-  app.get("/playground", (c) => showPlayground(c, { text: exampleService, nodes: "" }));
+  app.get("/playground", (c) => showPlayground(c, { text: firstExample(c), nodes: "", view: "fields" }));
   app.post("/playground", async (c) => {
     const request = parsePlayground(await c.req.parseBody({ all: true }));
     return request ? await showPlayground(c, request) : await notUnderstood(c);
@@ -68,7 +79,9 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
 
   app.get("/configuration/new/:kind", (c) => {
     const kind = c.req.param("kind");
-    return isFormKind(kind) ? showEditor(c, { kind, text: emptyText(kind) }) : c.notFound();
+    return isFormKind(kind)
+      ? showEditor(c, { kind, text: emptyText(kind) }, { view: "fields" })
+      : c.notFound();
   });
 
   app.get("/configuration/edit/:kind/:name", async (c) => {
@@ -76,18 +89,15 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     if (!isFormKind(kind)) return c.notFound();
     const stored = await actions.read(tokenOf(c), { kind, name });
     if (!stored.ok) return await showRefusal(c, withWriters(stored.refusal, { kind, name }, c.var.port));
-    const { text, opened, owner } = stored.value;
-    return await showEditor(c, { kind, name, text, opened, owner });
+    const { text, opened } = stored.value;
+    return await showEditor(c, { kind, name, text, opened }, { view: "fields", stored: stored.value });
   });
 
-  /** The half of the editor that was not edited. */
+  /** The editor again, in its other view or in another language. */
   app.post("/draft", async (c) => {
     const form = await c.req.parseBody({ all: true });
     const draft = parseDraft(form);
-    if (!draft) return await notUnderstood(c);
-    const parsed = fieldsOfText(draft.text, draft.kind);
-    const Half = form.source === "fields" ? EditorText : EditorFields;
-    return c.html(render(c, <Half {...draft} parsed={parsed} objects={actions.objects()} />));
+    return draft ? await showEditor(c, draft, { view: viewOf(form) }) : await notUnderstood(c);
   });
 
   app.on("POST", ["/preview", "/reserve"], async (c) => {
@@ -157,8 +167,8 @@ async function wantedChange(c: PageContext, form: Form): Promise<Outcome<Change>
 
 /** What a preview passes on besides the change, to fill the form again. Undefined: a button led to it. */
 function inputOf(form: Form): Record<string, string> | undefined {
-  if (typeof form.nodes === "string") return { nodes: form.nodes };
-  if (typeof form.kind === "string") return { kind: form.kind };
+  if (typeof form.nodes === "string") return { nodes: form.nodes, view: viewOf(form) };
+  if (typeof form.kind === "string") return { kind: form.kind, view: viewOf(form) };
   return parseAddressRequest(form);
 }
 
@@ -174,11 +184,13 @@ async function showPreview(
   const input = ended ? { pool: ended.pool, endReservationOf: ended.endReservationOf } : typed;
   const service =
     target.kind === "Service" ? c.var.port.service(target.namespace ?? "", target.name) : undefined;
-  const action = actionName(preview, c.var.words, { input, held: service?.addresses });
-  const fields = { change: JSON.stringify(change), outcome, ...input };
+  const name = actionName(preview, c.var.words, { input, held: service?.addresses });
+  const isUndo = form.undo !== undefined;
+  const action = isUndo ? t("action.undo", { action: name }) : name;
+  const fields = { change: JSON.stringify(change), outcome, ...input, ...(isUndo && { undo: "true" }) };
   const isUnchanged = lines.every(({ is }) => is === "same");
   const isWritten = change.what === "create" || change.what === "replace";
-  const origin = change.what === "create" ? "/configuration" : objectPath(target);
+  const origin = previousPage(c) ?? (change.what === "create" ? "/configuration" : objectPath(target));
   const page = (
     <PreviewPage
       {...preview}
@@ -211,39 +223,44 @@ async function showAgain(
     why && change && change.what !== "create" ? withWriters(why, change.target, c.var.port) : why;
   const request = parseAddressRequest(form);
   if (request) return await showAddressForm(c, request, refusal);
-  if (change?.what === "create" && typeof form.nodes === "string") {
-    c.header("HX-Replace-Url", "/playground");
-    return await showPlayground(c, { text: change.text, nodes: form.nodes }, refusal);
-  }
+  const view = viewOf(form);
+  if (change?.what === "create" && typeof form.nodes === "string")
+    return await showPlayground(c, { text: change.text, nodes: form.nodes, view }, refusal);
   const draft = change && form.kind !== undefined ? draftOf(change) : undefined;
-  if (draft) return await showEditor(c, { ...draft, opened: refusal?.opened ?? draft.opened }, refusal);
+  if (draft)
+    return await showEditor(c, { ...draft, opened: refusal?.opened ?? draft.opened }, { view, refusal });
   return await (refusal ? showRefusal(c, refusal, change) : notUnderstood(c));
 }
 
-async function showEditor(
-  c: PageContext,
-  draft: Draft & { owner?: Owner },
-  refusal?: ShownRefusal,
-): Promise<Response> {
-  const { kind, name } = draft;
-  // Back from the next preview must lead to the form.
-  if (c.req.method === "POST")
-    c.header("HX-Replace-Url", name === undefined ? `/configuration/new/${kind}` : editPath({ kind, name }));
-  return await show(
-    c,
+interface EditorState {
+  view: EditorView;
+  refusal?: ShownRefusal;
+  /** Set if the request has just read the object. */
+  stored?: StoredObject;
+}
+
+async function showEditor(c: PageContext, draft: Draft, state: EditorState): Promise<Response> {
+  const { kind, name, text } = draft;
+  const { view, refusal } = state;
+  const stored = state.stored ?? (refusal ? undefined : await storedOf(c, draft));
+  const page = (
     <EditorPage
       {...draft}
-      parsed={fieldsOfText(draft.text, kind)}
-      refusal={refusal}
+      {...{ view, refusal }}
+      owner={stored?.owner}
+      parsed={fieldsOfText(text, kind)}
+      isUnsaved={!isSameObject(text, name === undefined ? emptyText(kind) : stored?.text)}
       objects={c.var.features.actions.objects()}
-    />,
-    {
-      title: name ?? kind,
-      section: "configuration",
-      status: refusal && refusalStatuses[refusal.code],
-      hasInput: true,
-    },
+    />
   );
+  const status = refusal && refusalStatuses[refusal.code];
+  return await show(c, page, { title: name ?? kind, section: "configuration", status, hasInput: true });
+}
+
+async function storedOf(c: PageContext, { kind, name }: Draft): Promise<StoredObject | undefined> {
+  if (name === undefined) return undefined;
+  const stored = await c.var.features.actions.read(tokenOf(c), { kind, name });
+  return stored.ok ? stored.value : undefined;
 }
 
 async function showAddressForm(
@@ -257,7 +274,6 @@ async function showAddressForm(
   const pools = isSeen ? c.var.features.actions.poolsFor(namespace, name).sort(compareNames) : [];
   const isOfNode = "action" in request && request.action === "prefer";
   const choices = isOfNode ? c.var.port.speakers().map(({ node }) => node) : pools;
-  c.header("HX-Replace-Url", objectPath(target));
   return await show(c, <AddressFormPage request={request} choices={choices} refusal={refusal} />, {
     title: name,
     section: sectionOf(target),
@@ -280,7 +296,7 @@ function sectionOf({ kind }: ObjectName): ConsoleSection {
 /** The playground. `refused`: why the Service was not created. */
 async function showPlayground(
   c: PageContext,
-  { text, nodes }: PlaygroundRequest,
+  { text, nodes, view }: PlaygroundRequest,
   refused?: Refusal,
 ): Promise<Response> {
   const podNodes = [...new Set(nodes.split(/[\s,]+/).filter(Boolean))];
@@ -291,13 +307,20 @@ async function showPlayground(
   const tried = outcome.ok && !isForeign ? outcome.value : undefined;
   const refusal = isForeign ? foreign(namespaces) : outcome.ok ? refused : outcome.refusal;
   const objects = (tried?.pools ?? []).map((name) => ({ kind: "IPAddressPool", name }) as const);
-  const props = { text, parsed: fieldsOfText(text, "Service"), podNodes, tried, objects, refusal };
+  const isUnsaved = !isSameObject(text, firstExample(c));
+  const parsed = fieldsOfText(text, "Service");
+  const props = { text, parsed, view, isUnsaved, podNodes, tried, objects, refusal };
   return await show(c, <PlaygroundPage {...props} />, {
     title: t("playground.title"),
     section: "services",
     hasInput: true,
     fragment: <Playground {...props} />,
   });
+}
+
+/** A tenant may try a Service only in its own namespaces. */
+function firstExample(c: PageContext): string {
+  return exampleService(c.var.session?.identity.namespaces?.[0]);
 }
 
 function foreign(namespaces: readonly string[]): Refusal {

@@ -1,17 +1,18 @@
 /** @jsxImportSource hono/jsx */
 
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
-import type { Page } from "#core/report/mod.ts";
+import type { Page, Problem } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { region } from "./hx.ts";
 import { Empty } from "./parts/blocks.tsx";
 import { Age, Mark } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type ListQuery, listPath, peerPath } from "./paths.ts";
+import { ProblemCards } from "./problems.tsx";
 import { ownNamespace, t } from "./reader.ts";
 import { SessionTable, sessionMark, stateSince } from "./sessions.tsx";
 
-export interface BgpProps {
+export interface BgpMatrix {
   /** The nodes on this page of the matrix, and their sessions. */
   nodes: Page<string>;
   peers: { name: string; address: string }[];
@@ -19,14 +20,30 @@ export interface BgpProps {
   query: ListQuery;
 }
 
+interface BgpProps extends BgpMatrix {
+  /** The BGPPeers with which no node has a session. */
+  idlePeers: readonly string[];
+  problems: readonly Problem[];
+}
+
 export function BgpRegion(props: BgpProps) {
-  const { nodes, sessions, query } = props;
+  const { nodes, sessions, idlePeers, problems, query } = props;
   return (
-    <div {...region("bgp", listPath("/bgp", query), ["bgp"])} class="stack">
+    <div {...region("bgp", listPath("/bgp", query), ["bgp", "configuration"])} class="stack">
+      <ProblemCards problems={problems} />
       <ListToolbar list="bgp" urlOf={(page) => listPath("/bgp", { ...query, page })} shown={nodes} />
-      {sessions.length === 0 ? (
+      {idlePeers.map((name) => (
+        <p>
+          <a href={peerPath(name)}>
+            <bdi>{name}</bdi>
+          </a>{" "}
+          <Mark tone="warning" word={t("peer.idle")} />
+        </p>
+      ))}
+      {sessions.length + idlePeers.length === 0 && (
         <Empty title={t("bgp.none")} command={peerCommand()} hint={t("bgp.noneHint")} search={query.search} />
-      ) : (
+      )}
+      {sessions.length > 0 && (
         <>
           {props.peers.length > 1 ? <Matrix {...props} /> : null}
           <SessionTable sessions={sessions} />
@@ -37,7 +54,7 @@ export function BgpRegion(props: BgpProps) {
 }
 
 /** One row per node, one column per peer; an empty cell means that the node has no session with the peer. */
-function Matrix({ nodes, peers, sessions }: BgpProps) {
+function Matrix({ nodes, peers, sessions }: BgpMatrix) {
   const byCell = new Map(sessions.map((session) => [`${session.node}/${session.peer}`, session]));
   return (
     <section class="scroll" aria-label={t("bgp.matrix")} tabindex={0}>

@@ -22,7 +22,7 @@ export function ContactBanners({ isProxied }: { isProxied: boolean }) {
         <Mark tone="critical" word={t("login.expired")} />
         <span>{t("expired.meaning")}</span>
         {isProxied ? null : (
-          <form class="actions" method="post" action="/login" hx-boost="false">
+          <form class="actions" method="post" action="/login">
             <input
               name="token"
               type="password"

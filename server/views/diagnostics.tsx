@@ -3,6 +3,7 @@
 import type { Overview } from "#core/report/mod.ts";
 import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
 import { slowForm } from "./actions/change_button.tsx";
+import { postTo } from "./hx.ts";
 import { Section } from "./parts/blocks.tsx";
 import { Clock, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -30,7 +31,7 @@ export function DiagnosticsPage(props: DiagnosticsProps) {
         </a>
       </Section>
       <Section name="bundle" title={t("bundle.title")} hint={t("bundle.hint")}>
-        <form class="actions" method="post" action="/diagnostics/bundle" {...slowForm}>
+        <form class="actions" {...postTo("/diagnostics/bundle")} {...slowForm}>
           <button type="submit">{t("bundle.download")}</button>
         </form>
       </Section>
@@ -42,7 +43,7 @@ function Probe({ overview, question, outcome }: DiagnosticsProps) {
   const nodes = overview.speakers.filter(({ answers }) => answers);
   return (
     <Section name="probe" title={t("probe.title")} hint={t("probe.hint")}>
-      <form id="probe-form" class="question" method="post" action="/diagnostics/probe">
+      <form id="probe-form" class="question" {...postTo("/diagnostics/probe")}>
         <p class="field">
           <label for="probe-node">{t("column.node")}</label>
           <select id="probe-node" name="node" required>

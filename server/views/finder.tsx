@@ -27,7 +27,6 @@ export function Finder() {
           hx-target="#found"
           hx-swap="outerMorph"
           hx-sync="this:replace"
-          hx-push-url="false"
         />
         <div id="found" class="found" />
       </form>

@@ -36,9 +36,10 @@ export function Header(props: LayoutProps) {
           </summary>
           <div class="preferences">
             <bdi class="muted">{foreignText(user)}</bdi>
+            <a href="/manual">{t("menu.manual")}</a>
             <LanguageSwitch />
             <ThemeSwitch theme={theme} />
-            <form method="post" action="/logout" hx-boost="false">
+            <form method="post" action="/logout">
               <button type="submit">{t("logout")}</button>
             </form>
           </div>
@@ -71,7 +72,7 @@ function Logo() {
 /** `public/forms.js` sends both switches, and changes the page in place. */
 function LanguageSwitch() {
   return (
-    <form method="post" action="/preferences" hx-boost="false">
+    <form method="post" action="/preferences">
       <fieldset class="switch">
         <legend class="visually-hidden">{t("language.label")}</legend>
         {languages.map(({ code, ownName }) => (
@@ -92,7 +93,7 @@ function LanguageSwitch() {
 
 function ThemeSwitch({ theme }: { theme: Theme }) {
   return (
-    <form method="post" action="/preferences" hx-boost="false">
+    <form method="post" action="/preferences">
       <fieldset class="switch">
         <legend class="visually-hidden">{t("theme.label")}</legend>
         {themes.map((one) => (

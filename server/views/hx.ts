@@ -52,3 +52,8 @@ export function swapRegion(url: string, regionId: string): Attributes {
     "hx-sync": "closest [data-region]:replace",
   };
 }
+
+/** A form that htmx sends, so that a failure keeps the input. `public/forms.js` handles the answer. */
+export function postTo(path: string): Attributes {
+  return { method: "post", action: path, "hx-boost": "swap:outerHTML push:false" };
+}

@@ -9,7 +9,7 @@ import { ContactBanners } from "./contact.tsx";
 import { Header } from "./header.tsx";
 import { type ConsoleSection, Tabs } from "./navigation.tsx";
 import { Heading } from "./parts/blocks.tsx";
-import { Mark, plainLink } from "./parts/inline.tsx";
+import { Mark } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 import { Banners } from "./strip.tsx";
 
@@ -47,6 +47,8 @@ const htmxConfig = JSON.stringify({
   morphIgnore: ["data-htmx-powered", "data-typed", "open"],
   // A refresh must not change a form in which the user has typed, or that is being sent.
   morphSkip: "[hx-morph-skip], [data-region] form:is([data-typed], [aria-busy])",
+  // Back to an earlier sort order or filter loads that URL.
+  history: "reload",
   // Pages take milliseconds, so a controller that has not answered by then will not.
   defaultTimeout: 10_000,
 });
@@ -71,7 +73,7 @@ export function Layout(props: LayoutProps) {
           </noscript>
         )}
       </head>
-      <body lang={words.language} hx-boost:inherited="swap:outerMorph" data-now={String(now())}>
+      <body lang={words.language} data-now={String(now())}>
         {session === undefined ? null : <div id="live" data-worker={asset("worker.js")} hidden />}
         <a class="skip" href="#main">
           {t("skip")}
@@ -107,7 +109,7 @@ export function Layout(props: LayoutProps) {
           {props.apiPath === undefined || session === undefined ? null : (
             <>
               <DataLinks apiPath={props.apiPath} />
-              {plainLink("/api/v1/openapi.json", t("footer.api"))}
+              <a href="/api/v1/openapi.json">{t("footer.api")}</a>
             </>
           )}
         </footer>
@@ -127,11 +129,11 @@ export function DataLinks({ apiPath, isBesideRegion }: { apiPath: string; isBesi
   const [, list, query = ""] = lists.exec(apiPath) ?? [];
   return (
     <div id="data-links" hx-swap-oob={isBesideRegion ? "outerMorph" : undefined}>
-      {plainLink(apiPath, t("footer.json", { path: apiPath }))}
+      <a href={apiPath}>{t("footer.json", { path: apiPath })}</a>
       {list === undefined ? null : (
         <span>
-          {t("footer.download")} {plainLink(`${list}.csv${query}`, "CSV")}{" "}
-          {plainLink(`${list}.json${query}`, "JSON")}
+          {t("footer.download")} <a href={`${list}.csv${query}`}>CSV</a>{" "}
+          <a href={`${list}.json${query}`}>JSON</a>
         </span>
       )}
     </div>

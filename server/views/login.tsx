@@ -2,7 +2,6 @@
 
 import { shell } from "#core/shell/mod.ts";
 import { Code, Heading } from "./parts/blocks.tsx";
-import { plainLink } from "./parts/inline.tsx";
 import { t } from "./reader.ts";
 
 interface LoginProps {
@@ -35,7 +34,7 @@ export function LoginPage({ installation, next, error, logoutUrl }: LoginProps) 
   return (
     <div class="login">
       <Heading title={t("login.title")} />
-      <form method="post" action="/login" hx-boost="false">
+      <form method="post" action="/login">
         <input type="hidden" name="next" value={next} />
         <label for="token">{t("login.token")}</label>
         <input
@@ -57,7 +56,11 @@ export function LoginPage({ installation, next, error, logoutUrl }: LoginProps) 
           {t("login.title")}
         </button>
       </form>
-      {logoutUrl === undefined ? null : <p>{plainLink(logoutUrl, t("logout.atProxy"))}</p>}
+      {logoutUrl === undefined ? null : (
+        <p>
+          <a href={logoutUrl}>{t("logout.atProxy")}</a>
+        </p>
+      )}
       <div id="token-hint" class="hint">
         <p>{t("login.hint")}</p>
         <Code text={commands(installation)} />
@@ -73,7 +76,11 @@ export function ProxyLogoutPage({ logoutUrl }: { logoutUrl?: string }) {
     <div class="message">
       <Heading title={t("logout")} />
       <p>{t("logout.proxy")}</p>
-      {logoutUrl === undefined ? null : <p>{plainLink(logoutUrl, t("logout.atProxy"))}</p>}
+      {logoutUrl === undefined ? null : (
+        <p>
+          <a href={logoutUrl}>{t("logout.atProxy")}</a>
+        </p>
+      )}
     </div>
   );
 }

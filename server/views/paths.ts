@@ -147,3 +147,7 @@ function withQuery(path: string, params: Params, defaults: Params = {}): string 
 export function innerPath(path: string): string {
   return /^\/(?![/\\])[^\s\\]*$/.test(path) ? path : "/";
 }
+
+export function setupTestPath(pool: string): string {
+  return `/setup/test?pool=${encodeURIComponent(pool)}`;
+}

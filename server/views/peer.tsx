@@ -63,6 +63,23 @@ export function PeerRegion(props: PeerProps) {
   );
 }
 
+/** A BGPPeer with which no node has a session. */
+export function IdlePeerRegion({ peer, problems }: Pick<PeerProps, "peer" | "problems">) {
+  return (
+    <ObjectPage
+      region={region(regionId, peerPath(peer), ["bgp", "configuration"])}
+      name={peer}
+      state={<Mark tone="warning" word={t("peer.idle")} />}
+      actions={<ObjectActions target={{ kind: "BGPPeer", name: peer }} />}
+      trouble={<ProblemCards problems={problems} />}
+      facts={null}
+      details={null}
+    >
+      <p>{t("peer.idleHint")}</p>
+    </ObjectPage>
+  );
+}
+
 function State({ sessions }: PeerProps) {
   const { up = [], down = [], unknown = [] } = Object.groupBy(sessions, sessionCondition);
   const known = t("figures.sessions", { count: up.length, total: up.length + down.length });

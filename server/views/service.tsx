@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Availability, HistoryRow, ServiceDetail } from "#core/report/mod.ts";
+import { sentenceOf } from "../effect_text.ts";
 import { briefSummaryOf } from "../explanation.ts";
 import { serviceRemedy } from "../problem_text.ts";
 import { serviceMark } from "../service_state.ts";
@@ -12,7 +13,7 @@ import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
 import { Fact, Lines, Section } from "./parts/blocks.tsx";
 import { Folded } from "./parts/folded.tsx";
-import { Age, Mark, plainLink, Sentence, type Tone } from "./parts/inline.tsx";
+import { Age, Mark, Sentence, type Tone } from "./parts/inline.tsx";
 import { ActionMenu, ObjectPage } from "./parts/object_page.tsx";
 import { Timeline } from "./parts/timeline.tsx";
 import { PathView } from "./path_view.tsx";
@@ -59,13 +60,18 @@ export function ServiceRegion(props: ServiceProps) {
           )}
         </>
       }
-      trouble={<Summary service={service} tone={mark.tone} />}
+      trouble={
+        <>
+          <Summary service={service} tone={mark.tone} />
+          <UnmetPreference service={service} />
+        </>
+      }
       facts={<ServiceFacts service={service} />}
       details={
         <>
           <Section name="steps" title={t("service.steps")} isFolded isOpen={service.addresses.length === 0}>
             <PathView trace={service.trace} />
-            {plainLink(`/api/v1${url}/explain`, t("path.json"))}
+            <a href={`/api/v1${url}/explain`}>{t("path.json")}</a>
           </Section>
           {!hasAskedCheck && <ServiceCheck tries={service.tries} isFolded />}
           <ServiceEgress egress={service.egress} />
@@ -105,6 +111,20 @@ function Summary({ service, tone }: { service: ServiceDetail; tone: Tone }) {
       </p>
       {remedy && <RemedyText text={remedy} />}
       <Folded details={details} />
+    </div>
+  );
+}
+
+function UnmetPreference({ service }: { service: ServiceDetail }) {
+  const code = "announce.preferred-unmet";
+  const why = service.trace.find((step) => step.why.code === code)?.why;
+  if (!why) return null;
+  return (
+    <div class="trouble" data-severity="warning">
+      <p class="summary">
+        <Sentence text={sentenceOf(why, words)} />
+      </p>
+      <RemedyText text={words.remedy({ code, why })} />
     </div>
   );
 }

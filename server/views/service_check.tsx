@@ -5,6 +5,7 @@ import type { EgressNode, ServiceDetail, ServiceTry } from "#core/report/mod.ts"
 import { egressText } from "../explanation.ts";
 import { annotate } from "../ports.ts";
 import { HiddenFields, RequestId } from "./actions/change_button.tsx";
+import { postTo } from "./hx.ts";
 import { Age, Mark, Sentence, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { may, now, t, words } from "./reader.ts";
@@ -18,7 +19,7 @@ export function CheckButton({ service: { namespace, name, tries = [] } }: { serv
   if (!tries.some(({ why }) => why.code !== "proof.safe-mode") || !may("patch", target)) return null;
   const change = annotate(target, { [serviceAnnotations.probe.name]: new Date(now()).toISOString() });
   return (
-    <form class="inline" method="post" action="/apply">
+    <form class="inline" {...postTo("/apply")}>
       <HiddenFields fields={{ change: JSON.stringify(change), done: "probe" }} />
       <RequestId />
       <button type="submit">{t("check.now")}</button>

@@ -42,7 +42,7 @@ function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePa
   return (
     <nav class="switch" aria-label={t("services.filter")}>
       {serviceStates
-        .filter((state) => !counts || counts[state] !== undefined || state === query.state)
+        .filter((state) => state === query.state || isOffered(state, counts))
         .map((state) =>
           choice(regionId, urlOf(state), state === query.state, [
             t(`services.state.${state}`),
@@ -51,6 +51,12 @@ function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePa
         )}
     </nav>
   );
+}
+
+/** The other states are a part or the opposite of these. Links from the overview lead to them. */
+function isOffered(state: ServiceQuery["state"], counts: ServicePage["counts"]): boolean {
+  if (state === "all" || state === "pending" || state === "down") return true;
+  return state !== "assigned" && state !== "answers" && state !== "unannounced" && Boolean(counts?.[state]);
 }
 
 const byName = { sort: serviceQueryDefault.sort, descending: serviceQueryDefault.descending };
@@ -81,10 +87,9 @@ const columns = (): Column[] => [
   { label: t("column.service"), sort: "name" },
   { label: t("column.address"), sort: "address", width: 11 },
   { label: t("column.pool"), sort: "pool", width: 8 },
-  { label: t("column.announcer"), width: 14 },
+  { label: t("column.announcer"), width: 12 },
   { label: t("column.ports"), width: 8 },
   { label: t("column.endpoints"), width: 7, isNumber: true },
-  { label: t("column.policy"), width: 8 },
   { label: t("column.past"), sort: "availability", width: 9 },
   { label: t("column.age"), sort: "age", width: 6, isNumber: true },
 ];
@@ -135,7 +140,6 @@ function Row({ service, day }: { day?: Availability; service: ServiceRow }) {
           <td class="number" data-label={t("column.endpoints")}>
             {words.number(service.endpointsReady)}
           </td>
-          <td data-label={t("column.policy")}>{service.externalTrafficPolicy}</td>
         </>
       )}
       <td class="day" data-label={t("column.past")}>
@@ -154,6 +158,11 @@ function Assigned({ service }: { service: ServiceRow }) {
     <>
       <td class="address" data-label={t("column.address")}>
         <Lines items={service.addresses} />
+        {service.externalTrafficPolicy === "Local" && (
+          <span class="tag" title="externalTrafficPolicy: Local">
+            Local
+          </span>
+        )}{" "}
         {service.asksForEgress && (
           <span class="tag" title="metallb.io/egress">
             {t("services.egress")}
@@ -173,7 +182,7 @@ function Assigned({ service }: { service: ServiceRow }) {
           <AnnouncerList announcers={service.announcers} />
         </td>
       ) : (
-        <Why text={service.pending ? words.reason(service.pending) : t("announcer.nobody")} columns={4} />
+        <Why text={service.pending ? words.reason(service.pending) : t("announcer.nobody")} columns={3} />
       )}
     </>
   );

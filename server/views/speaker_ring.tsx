@@ -3,7 +3,7 @@
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
 import type { ReportedSpeaker } from "#core/report/mod.ts";
 import { Fact, Section } from "./parts/blocks.tsx";
-import { Age, Mark, plainLink, SpeakerLink, type Tone } from "./parts/inline.tsx";
+import { Age, Mark, SpeakerLink, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { speakerPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
@@ -65,7 +65,7 @@ export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: Report
       caption={t("speaker.others")}
       rows={sorted}
       shownMax={shownMax}
-      more={(count) => plainLink(`/api/v1${speakerPath(node)}`, t("nodes.more", { count }))}
+      more={(count) => <a href={`/api/v1${speakerPath(node)}`}>{t("nodes.more", { count })}</a>}
       rowAttributes={(member) => ({ id: `member:${member.node}` })}
       isFolded
       columns={[

@@ -2,7 +2,9 @@
  * Opens the TCP connection to a BGP peer. If the peer does not answer, it makes test connections to find the likely
  * cause, such as a wrong TCP MD5 password or TTL security, and explains that to the user.
  */
+import type { Failure } from "#core/bgp/mod.ts";
 import { formatAddress, hostPort, parseAddress } from "#core/net/mod.ts";
+import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
 import { type DialOptions, dialTcp, SystemError } from "#io/mod.ts";
 import { type Connection, TcpConnection } from "./connection.ts";
 import { type LocalEnd, localEnd } from "./next_hops.ts";
@@ -22,7 +24,7 @@ export interface Dialed {
 export type Dial = (
   peer: PeerTarget,
   signal: AbortSignal,
-  onSilence?: (message: string) => void,
+  onSilence?: (failure: Failure) => void,
 ) => Promise<Dialed>;
 
 /** A safeguard: the state machine's ConnectRetryTimer gives up earlier. */
@@ -95,9 +97,9 @@ function isForeignSource(error: unknown, { sourceAddress }: PeerTarget): boolean
   return sourceAddress !== undefined && error instanceof SystemError && error.code === "EADDRNOTAVAIL";
 }
 
-async function explain(peer: PeerTarget, onSilence: (message: string) => void): Promise<void> {
-  const message = await explainSilence(peer);
-  if (message) onSilence(message);
+async function explain(peer: PeerTarget, onSilence: (failure: Failure) => void): Promise<void> {
+  const failure = await explainSilence(peer);
+  if (failure) onSilence(failure);
 }
 
 /** The likely cause of an error. */
@@ -109,6 +111,18 @@ const causes: Readonly<Record<string, string>> = {
   ENODEV: "this node has no such VRF device",
   EINVAL: "a link-local address needs its interface",
 };
+
+const codesOfErrors: Readonly<Record<string, ReasonCode>> = {
+  ECONNREFUSED: "session.refused",
+  EHOSTUNREACH: "session.no-route",
+  ENETUNREACH: "session.no-route",
+  ETIMEDOUT: "session.no-answer",
+};
+
+/** The reason for an error with which {@link Dial} has rejected. */
+export function whyNotConnected({ cause }: Error): Reason {
+  return reason((cause instanceof SystemError && codesOfErrors[cause.code]) || "session.other");
+}
 
 function failureText(error: unknown, { address, port, sourceAddress }: PeerTarget): string {
   const from = sourceAddress ? ` from ${formatAddress(sourceAddress)}` : "";
@@ -134,35 +148,46 @@ const otherPort = 9;
  * The likely reason for unanswered SYNs. Linux and routers silently drop a segment whose TCP MD5 signature is wrong,
  * missing or unexpected (RFC 2385 §2), but answer everything else.
  */
-export async function explainSilence(peer: PeerTarget): Promise<string | undefined> {
+export async function explainSilence(peer: PeerTarget): Promise<Failure | undefined> {
   if (peer.isTtlSecured) {
     // With TTL security the kernel drops answers whose TTL is below 255, so the port is tried again without it.
     const answer = await probe(peer, peer.port, peer.password);
-    if (answer !== "silent") return answer === "accepts" ? lowTtlText : notListeningText;
+    if (answer !== "silent") return answer === "accepts" ? lowTtl : notListening;
   }
   const unsigned = peer.password === undefined ? "silent" : await probe(peer, peer.port);
   const host = unsigned === "silent" ? await probe(peer, otherPort) : unsigned;
-  const text = silenceText(peer.password !== undefined, unsigned, host);
+  const failure = silenceCause(peer.password !== undefined, unsigned, host);
   // On a link that loses packets, the first SYNs may just have been lost.
-  return text && (await probe(peer, peer.port, peer.password)) === "silent" ? text : undefined;
+  return failure && (await probe(peer, peer.port, peer.password)) === "silent" ? failure : undefined;
 }
 
-export const lowTtlText =
-  "the router answers with a TTL below 255, and metallb.io/ttl-security drops such packets: turn on TTL security (GTSM) for this node on the router too, or look for another router in between";
-const notListeningText = "nothing listens there: the connection is refused";
+export const lowTtl: Failure = {
+  text: "the router answers with a TTL below 255, and metallb.io/ttl-security drops such packets: turn on TTL security (GTSM) for this node on the router too, or look for another router in between",
+  why: reason("session.low-ttl"),
+};
+const notListening: Failure = {
+  text: "nothing listens there: the connection is refused",
+  why: reason("session.refused"),
+};
 
 /**
  * Explains unanswered SYNs. `unsigned` is the answer of the BGP port without our password, and `host` that of another
  * port.
  */
-export function silenceText(hasPassword: boolean, unsigned: Answer, host: Answer): string | undefined {
-  if (unsigned === "accepts")
-    return "the router accepts connections without a password, but one is set here: it likely has no TCP MD5 password for this node";
-  if (unsigned === "refuses") return "nothing listens there: without the password the connection is refused";
+export function silenceCause(hasPassword: boolean, unsigned: Answer, host: Answer): Failure | undefined {
+  if (unsigned === "refuses")
+    return { ...notListening, text: "nothing listens there: without the password the connection is refused" };
+  const why = reason("session.password");
+  if (unsigned === "accepts") {
+    const text =
+      "the router accepts connections without a password, but one is set here: it likely has no TCP MD5 password for this node";
+    return { text, why };
+  }
   if (host === "silent") return undefined;
-  return hasPassword
+  const text = hasPassword
     ? "the host answers, but not with this TCP MD5 password: the router likely has a different one"
     : "the host answers, but its BGP port does not: the router likely requires a TCP MD5 password, and none is set here, or its firewall drops BGP";
+  return { text, why };
 }
 
 /** Whether a new connection that is signed with the peer's password comes up. */

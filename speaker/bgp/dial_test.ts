@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { type Answer, silenceText } from "./dial.ts";
+import { type Answer, silenceCause } from "./dial.ts";
 
 test.each<[boolean, Answer, Answer, string | undefined]>([
   [true, "accepts", "accepts", "it likely has no TCP MD5 password for this node"],
@@ -10,9 +10,9 @@ test.each<[boolean, Answer, Answer, string | undefined]>([
   [true, "silent", "silent", undefined],
   [false, "silent", "silent", undefined],
 ])(
-  "silenceText(): password here %p, without it %s, the host %s: %s",
+  "silenceCause(): password here %p, without it %s, the host %s: %s",
   (hasPassword, unsigned, host, words) => {
-    const text = silenceText(hasPassword, unsigned, host);
+    const text = silenceCause(hasPassword, unsigned, host)?.text;
     if (words) expect(text).toContain(words);
     else expect(text).toBeUndefined();
   },

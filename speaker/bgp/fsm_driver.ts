@@ -1,4 +1,5 @@
 import { type Clock, Deadline } from "#clock/mod.ts";
+import type { Failure } from "#core/bgp/mod.ts";
 import {
   BgpError,
   type BgpMessage,
@@ -21,6 +22,7 @@ import {
 import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import type { Connection } from "./connection.ts";
 import type { Dial, Dialed } from "./dial.ts";
+import { whyNotConnected } from "./dial.ts";
 import type { LocalEnd } from "./next_hops.ts";
 import type { PeerTarget } from "./peer_settings.ts";
 
@@ -47,7 +49,7 @@ export interface FsmPeer {
 /** The events whose effect depends on which of a peer's state machines has them. */
 export interface FsmOwner {
   /** The peer does not answer; the message has the likely cause. */
-  silent(driver: FsmDriver, message: string): void;
+  silent(driver: FsmDriver, cause: Failure): void;
   /** Performs the actions that concern routes, in order. */
   perform(driver: FsmDriver, action: RouteAction): void;
   /** The kernel accepts more data. */
@@ -173,7 +175,7 @@ export class FsmDriver {
     const dialing = new AbortController();
     this.#dialing = dialing;
     this.#attempts++;
-    const onSilence = this.#mayLook() ? (message: string) => this.#explain(message) : undefined;
+    const onSilence = this.#mayLook() ? (cause: Failure) => this.#explain(cause) : undefined;
     this.peer.dependencies.dial(target, dialing.signal, onSilence).then(
       (dialed) => {
         if (dialing.signal.aborted) return void dialed.connection.close();
@@ -183,7 +185,7 @@ export class FsmDriver {
       (error: Error) => {
         if (dialing.signal.aborted) return;
         this.#dialing = undefined;
-        this.dispatch({ type: "TcpConnectionFails", reason: error.message });
+        this.dispatch({ type: "TcpConnectionFails", reason: error.message, why: whyNotConnected(error) });
       },
     );
   }
@@ -197,10 +199,10 @@ export class FsmDriver {
   }
 
   /** The cause may be found after its attempt has ended, but is dropped after the next connection. */
-  #explain(message: string): void {
+  #explain(cause: Failure): void {
     if (this.#connection || this.#isSilenceExplained) return;
     this.#isSilenceExplained = true;
-    this.owner.silent(this, message);
+    this.owner.silent(this, cause);
   }
 
   /** Gives up the attempt, or closes after what was written; resolves when the connection is gone. */

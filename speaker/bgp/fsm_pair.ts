@@ -1,3 +1,4 @@
+import type { Failure } from "#core/bgp/mod.ts";
 import {
   acceptedSession,
   type CeaseReason,
@@ -5,13 +6,14 @@ import {
   type Session,
   type SessionParameters,
 } from "#core/bgp/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { Connection } from "./connection.ts";
 import { FsmDriver, type FsmOwner, type FsmPeer, type RouteAction } from "./fsm_driver.ts";
 import type { LocalEnd } from "./next_hops.ts";
 
 /** What a peer's state machines need from the peer. */
 export interface PairPeer extends FsmPeer {
-  reportProblem(message: string): void;
+  reportProblem(text: string, why: Reason): void;
   perform(action: RouteAction): void;
   flush(): void;
   /** The main session changed its state or its connection. */
@@ -66,8 +68,8 @@ export class FsmPair implements FsmOwner {
   }
 
   /** The session may have stopped or come up in the meantime. */
-  silent(driver: FsmDriver, message: string): void {
-    if (driver === this.#main && driver.isWaiting) this.#peer.reportProblem(message);
+  silent(driver: FsmDriver, { text, why }: Failure): void {
+    if (driver === this.#main && driver.isWaiting) this.#peer.reportProblem(text, why);
   }
 
   drained(driver: FsmDriver): void {

@@ -14,10 +14,12 @@ import {
 } from "#core/bgp/mod.ts";
 import { restartTimeSeconds } from "#core/cluster/mod.ts";
 import { formatPrefix, type IpAddress, isLinkLocal, type Prefix, sameAddress } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import { type Connection, turnBytes } from "./connection.ts";
-import { type Dial, lowTtlText } from "./dial.ts";
+import { type Dial, lowTtl } from "./dial.ts";
 import type { FsmDriver, RouteAction } from "./fsm_driver.ts";
 import { FsmPair, type PairPeer } from "./fsm_pair.ts";
 import {
@@ -52,6 +54,12 @@ function oversizedText(prefix: Prefix): string {
   return `route ${formatPrefix(prefix)} is not announced to this peer: ${room}; use fewer communities`;
 }
 
+interface LastError {
+  readonly at: SteadyMs;
+  readonly text: string;
+  readonly why?: Reason;
+}
+
 /**
  * The BGP session with one peer: its state machine, the routes that it sends and receives, and the problems that users
  * see.
@@ -63,7 +71,7 @@ export class PeerSession implements PairPeer {
   readonly ribOut: AdjRibOut;
   readonly traffic = { sent: 0 };
   /** A difference from the settings that does not end the session. */
-  #problem: Session["lastError"];
+  #problem: LastError | undefined;
   /** The warnings since the session was up. */
   readonly #logged = new Set<string>();
   #settings: PeerSettings;
@@ -245,11 +253,12 @@ export class PeerSession implements PairPeer {
   }
 
   /** Why the session last failed, or another problem. */
-  get lastError(): Session["lastError"] {
+  get lastError(): LastError | undefined {
     const { lastError } = this.state;
     const problem = this.#problem;
     if (!lastError || !problem) return lastError ?? problem;
-    return { at: Math.max(lastError.at, problem.at), text: `${lastError.text}; ${problem.text}` };
+    const text = `${lastError.text}; ${problem.text}`;
+    return { at: Math.max(lastError.at, problem.at), text, why: problem.why ?? lastError.why };
   }
 
   /**
@@ -264,8 +273,9 @@ export class PeerSession implements PairPeer {
     return this.ribOut.prefixes();
   }
 
-  reportProblem(text: string): void {
-    this.#problem = { at: this.dependencies.clock.steady(), text };
+  /** `why` is set if the problem explains why the session is down. */
+  reportProblem(text: string, why?: Reason): void {
+    this.#problem = { at: this.dependencies.clock.steady(), text, why };
     this.#warn(text);
     this.dependencies.changed();
   }
@@ -298,7 +308,12 @@ export class PeerSession implements PairPeer {
     if (this.state.state !== "OpenSent" || this.#main.connection !== connection) return;
     if (!connection?.unacknowledged()) return;
     // The kernel would also drop the router's FIN.
-    this.#main.dispatch({ type: "TcpConnectionFails", reason: lowTtlText, isGivenUp: true });
+    this.#main.dispatch({
+      type: "TcpConnectionFails",
+      reason: lowTtl.text,
+      why: lowTtl.why,
+      isGivenUp: true,
+    });
   }
 
   perform(action: RouteAction): void {

@@ -352,7 +352,9 @@ describe("BgpSpeaker", () => {
     expect(router.looks.length).toBeGreaterThan(16);
     const looked = router.looks.flatMap((look, index) => (look ? [index + 1] : []));
     expect(looked.slice(0, 5)).toEqual([1, 2, 4, 8, 16]);
-    router.looks.findLast((look) => look !== undefined)?.("the host answers");
+    const why = { code: "session.password", params: {} } as const;
+    router.looks.findLast((look) => look !== undefined)?.({ text: "the host answers", why });
+    expect(speaker.sessions()[0]?.lastError?.why).toEqual(why);
     expect(speaker.sessions()[0]?.lastError?.text).toBe("TCP connection: ETIMEDOUT; the host answers");
     expect(log).toContain("tor (10.99.0.3): the host answers");
     const attempts = router.looks.length;

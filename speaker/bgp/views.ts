@@ -16,6 +16,7 @@ import {
 } from "#core/bgp/mod.ts";
 import type { PeerProgress } from "#core/bgp/routes/mod.ts";
 import type { BgpMessageCounts, BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
+import { whyDown } from "#core/cluster/mod.ts";
 import {
   type Family,
   familyNames,
@@ -73,9 +74,10 @@ export function sessionRow({
       lastError: {
         at: wall(lastError.at),
         text: lastError.text,
-        why: whyAsIsRefused(session, settings, names),
+        why: whyAsIsRefused(session, settings, names) ?? lastError.why,
       },
     }),
+    ...(session.lastNotification?.why.code === "session.hold-timer" && { hasTimedOut: true }),
     flaps: session.flaps,
     capabilities: [...(negotiated?.capabilities ?? [])],
     ...(settings.enableGracefulRestart &&
@@ -174,9 +176,10 @@ function progress(session: PeerSession, state: SendState, of: Family): Omit<Peer
   return { state: "withheld", why: obstacleReason(session, state, of) };
 }
 
-function downReason({ settings: { name: peer }, lastError }: PeerSession): Reason {
-  if (!lastError) return reason("bgp.session-down", { peer });
-  return reason("bgp.session-failing", { peer, error: lastError.text });
+function downReason({ settings, address, state, lastError }: PeerSession): Reason {
+  const names = { peer: settings.name, address: addressText(settings, address) };
+  const why = whyAsIsRefused(state, settings, names) ?? lastError?.why;
+  return whyDown({ peer: names.peer, lastError: lastError && { ...lastError, why } });
 }
 
 function obstacleReason({ settings, state }: PeerSession, obstacle: Obstacle, of: Family): Reason {

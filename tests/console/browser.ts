@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, test as bunTest } from "bun:test";
+import { afterAll, afterEach, beforeAll, test as bunTest, expect } from "bun:test";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
@@ -26,6 +26,24 @@ const browsers = new Set<Browser>();
 /** The function of the current test, until it returns or throws. */
 let unfinished: Promise<unknown> | undefined;
 
+/** Playwright would accept a dialog silently, such as the question before a page with input is left. */
+const dialogs: string[] = [];
+
+/** Runs an action that must make the browser ask once, and accepts. */
+export async function withDialog(action: () => Promise<unknown>): Promise<void> {
+  const earlier = dialogs.length;
+  await action();
+  expect(dialogs.splice(earlier)).toHaveLength(1);
+}
+
+/** Lets the next navigation leave the page without a question. */
+export async function forgetInput(page: Page): Promise<void> {
+  await page.evaluate(() => {
+    for (const name of ["data-typed", "data-unsaved"])
+      for (const marked of document.querySelectorAll(`[${name}]`)) marked.removeAttribute(name);
+  });
+}
+
 /** Debian's Chromium with its own profile and no network traffic except on loopback. */
 export async function openBrowser(options: BrowserOptions = {}): Promise<Browser> {
   const profile = temporaryDirectory("chromium");
@@ -49,12 +67,17 @@ export async function openBrowser(options: BrowserOptions = {}): Promise<Browser
       "--no-proxy-server",
     ],
   });
+  context.on("dialog", (dialog) => {
+    dialogs.push(`${dialog.type()} on ${dialog.page()?.url()}`);
+    dialog.accept().catch(() => {});
+  });
   const browser = {
     context,
     async close() {
       browsers.delete(browser);
       await context.close();
       rmSync(profile, { recursive: true, force: true });
+      expect(dialogs.splice(0), "no dialog was expected").toEqual([]);
     },
   };
   browsers.add(browser);
@@ -97,6 +120,12 @@ export function useBrowser(
     shared = fresh;
     onPage?.(fresh);
     await fresh.goto(url);
+  }, hookMs);
+
+  afterEach(async () => {
+    // A page may be loading.
+    if (shared) await forgetInput(shared).catch(() => {});
+    expect(dialogs.splice(0), "no dialog was expected").toEqual([]);
   }, hookMs);
 
   afterAll(() => browser?.close(), hookMs);

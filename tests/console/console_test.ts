@@ -104,8 +104,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     expect(complaints).toEqual([]);
   });
 
-  test("one stream serves all pages of a visit, and the next page is live too", async () => {
-    const before = large.streams;
+  test("a link loads a new document, which is live too", async () => {
     await open("/");
     expect(await page.locator("nav.sections a").allTextContents()).toEqual([
       ...["Overview", "Services", "Pools", "Network", "History", "Config"],
@@ -122,8 +121,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
       expect(await page.locator(`nav.${nav} [aria-current=page]`).textContent()).toBe(link);
       expect(await page.title()).toBe(`${name} · metallb`);
     }
-    expect(documents).toEqual(["/"]);
-    expect(large.streams - before).toBeLessThanOrEqual(1);
+    expect(documents).toEqual(["/", "/pools", "/speakers", "/layer2", "/bgp", "/services"]);
     const first = large.port.services({
       search: "",
       sort: "name",
@@ -211,14 +209,46 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.locator('#found li:first-child a[href="/speakers/node31"]').waitFor();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
-    await page.locator("h1:focus", { hasText: "node31" }).waitFor();
+    await page.locator("h1", { hasText: "node31" }).waitFor();
+    await page.waitForLoadState();
     await page.keyboard.press("Control+k");
     const [first] = large.port.world.services;
     await page.keyboard.type(first?.addresses[0] ?? "");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { level: 1, name: first?.name ?? "" }).waitFor();
-    expect(documents).toEqual(["/bgp"]);
     expect(complaints).toEqual([]);
+  });
+
+  test("a late refresh of one Service's page does not land on the page of another", async () => {
+    const [one, other] = large.port.world.services;
+    const pathOf = ({ namespace, name }) => `/services/${namespace}/${name}`;
+    await open(pathOf(one));
+    const late = Promise.withResolvers<void>();
+    await page.route(large.origin + pathOf(one), async (route) => {
+      await late.promise;
+      await route.continue().catch(() => {});
+    });
+    await Promise.all([page.waitForRequest(large.origin + pathOf(one)), large.port.poke("services")]);
+    await page.locator("#find").fill(other.addresses[0]);
+    await page.keyboard.press("Enter");
+    await page.waitForURL(large.origin + pathOf(other));
+    late.resolve();
+    await page.locator("#stream[data-tone=good]").waitFor();
+    expect(await page.getByRole("heading", { level: 1 }).textContent()).toBe(other.name);
+  });
+
+  test("a logout while the controller is down ends the session when it is back", async () => {
+    const first = await serveConsole(makeWorld(smallSize));
+    await page.goto(`${first.origin}/login?token=${goodToken}`);
+    await page.route("**/logout", (route) => route.abort());
+    await page.locator("details.menu > summary").click();
+    await page.getByRole("button", { name: "Log out" }).click();
+    await page.waitForURL(/^chrome-error:/).catch(() => {});
+    await page.goto(`${first.origin}/services`);
+    await page.getByLabel("Kubernetes bearer token").fill(goodToken);
+    await page.getByRole("button", { name: "Log in" }).click();
+    await page.getByRole("heading", { level: 1, name: "Services" }).waitFor();
+    await first.served.stop();
   });
 
   test("the server sorts columns, links keep the search, and Back works", async () => {
@@ -236,7 +266,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.waitForURL("**/services?search=dns&sort=age");
     await page.locator("th[aria-sort=ascending]", { hasText: "Age" }).waitFor();
     expect(await page.locator("tbody tr").first().textContent()).toBe(youngest);
-    expect(documents).toEqual(["/services"]);
+    expect(documents).toEqual(["/services", "/services"]);
     expect(complaints).toEqual([]);
   });
 
@@ -283,7 +313,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.getByRole("navigation", { name: "Network" }).getByRole("link", { name: "Layer 2" }).focus();
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { level: 1, name: "Layer 2" }).waitFor();
-    await page.waitForFunction("document.activeElement.tagName === 'H1'");
+    await page.locator("#stream[data-tone=good]").waitFor();
     const details = page.locator("details.candidates").first();
     await details.locator("summary").focus();
     await page.keyboard.press("Enter");
@@ -352,13 +382,8 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.locator("th[aria-sort=descending]", { hasText: "Age" }).waitFor();
     expect(await filter.getByRole("link").allInnerTexts()).toEqual([
       `${t("services.state.all")}\n10,000`,
-      `${t("services.state.assigned")}\n9,990`,
       `${t("services.state.pending")}\n10`,
-      `${t("services.state.answers")}\n9,980`,
-      `${t("services.state.unchecked")}\n0`,
       `${t("services.state.down")}\n10`,
-      `${t("services.state.unannounced")}\n10`,
-      `${t("services.state.partial")}\n0`,
     ]);
     await page.getByRole("searchbox").fill("queue-2003");
     await filter.getByRole("link", { name: "All 1", exact: true }).waitFor();
@@ -430,9 +455,6 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await page.locator("#stream[data-tone=good]").waitFor();
     await first.served.stop();
     await page.getByText(/No contact with the controller since/).waitFor();
-    await page.getByRole("link", { name: "Pools", exact: true }).first().click();
-    await page.getByRole("alert").getByText("The controller does not answer").waitFor();
-    expect(await page.getByRole("heading", { level: 1 }).textContent()).toBe("Overview");
     const second = await serveConsole(makeWorld(smallSize), first.served.port);
     await page.locator("#stream[data-tone=good]").waitFor();
     await page.getByRole("link", { name: "Pools", exact: true }).first().click();

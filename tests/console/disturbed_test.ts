@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout } f
 import type { Locator, Page } from "playwright-core";
 import { createConsole } from "#server/mod.ts";
 import { eventually } from "../support/eventually.ts";
-import { noBrowser, test, useBrowser } from "./browser.ts";
+import { forgetInput, noBrowser, test, useBrowser } from "./browser.ts";
 import { Site } from "./disturbed/site.ts";
 import { readingRoutes, type Task, tasks } from "./disturbed/tasks.ts";
 import { FixturePort, readerOptions } from "./fixture_port.ts";
@@ -64,7 +64,12 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
       10_000,
     );
     await page.locator("#stream[data-tone=good]").waitFor();
-    for (const [field, text] of Object.entries(task.input ?? {})) await page.locator(field).fill(text);
+    for (const [field, text] of Object.entries(task.input ?? {})) {
+      await page.locator(field).fill(text);
+      // A field reports its change when it loses the focus.
+      await page.locator("h1").click();
+      await openActions();
+    }
     return task;
   }
 
@@ -146,8 +151,6 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
       const task = await begin(name);
       await openPreview(task);
       await finish(task, async (commit) => {
-        // The setup checks its input in the background.
-        if (name === "set up addresses") await page.locator("#range-check .mark").waitFor();
         site.losesAnswer = true;
         await commit.click();
         await page.locator("#notice").waitFor();
@@ -203,22 +206,21 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
     });
   });
 
-  test("the setup keeps its input through the choice of the protocol, and through Back", async () => {
+  test("the setup keeps its input through the choice of the protocol", async () => {
     const task = await begin("set up addresses");
-    await page.getByRole("link", { name: /^BGP The nodes/ }).click();
+    await page.getByRole("button", { name: /^BGP The nodes/ }).click();
     await page.locator("#setup-peerAddress").fill("198.51.100.250");
     await expectInput(task);
-    await page.getByRole("link", { name: /^Layer 2 A node/ }).click();
+    await page.getByRole("button", { name: /^Layer 2 A node/ }).click();
     await page.locator("#setup-peerAddress").waitFor({ state: "detached" });
-    await finish(task);
-    await page.goBack();
     await expectInput(task);
-    await page.getByRole("link", { name: /^BGP The nodes/ }).click();
+    await page.getByRole("button", { name: /^BGP The nodes/ }).click();
     await expectInput({ ...task, input: { "#setup-peerAddress": "198.51.100.250" } });
   });
 
   test("the files of a list have the filter that is on the screen", async () => {
     await begin("pin an address");
+    await forgetInput(page);
     await page.goto(`${site.origin}/services?search=nothing`);
     await page.locator("main input[type=search]").fill("pinned");
     await page.locator('footer a[href="/api/v1/services.csv?search=pinned"]').waitFor();
@@ -238,6 +240,7 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
 
   test("no page has a form that the tasks do not cover", async () => {
     await begin("edit a BGPPeer");
+    await forgetInput(page);
     const [paths, actions] = [new Set(["/"]), new Set<string>()];
     const kinds = new Set<string>();
     for (const path of paths) {

@@ -7,7 +7,7 @@ import { resources } from "#k8s/mod.ts";
 import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { inTurn } from "../run_all/runs.ts";
 import { eventually } from "../support/eventually.ts";
-import { noBrowser, test, useBrowser } from "./browser.ts";
+import { forgetInput, noBrowser, test, useBrowser, withDialog } from "./browser.ts";
 
 setDefaultTimeout(120_000);
 const longName = "a-service-with-a-name-that-is-as-long-as-kubernetes-allows-it-x";
@@ -157,22 +157,63 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await preview();
     });
 
+    test("the editor shows the fields or the YAML, and converts when the user switches", async () => {
+      await page.goto(`${origin}/configuration/new/IPAddressPool`);
+      const yaml = page.getByRole("textbox", { name: "YAML" });
+      await page.getByLabel("Name", { exact: true }).fill("third");
+      await ranges().fill("192.0.2.64 / 28\n192.0.2.96 to 192.0.2.99");
+      await page.getByLabel("Namespaces").fill("shop, bank");
+      expect(await yaml.count()).toBe(0);
+      await click("Edit as YAML");
+      const text = await yaml.inputValue();
+      expect(Bun.YAML.parse(text).spec).toEqual({
+        addresses: ["192.0.2.64/28", "192.0.2.96-192.0.2.99"],
+        serviceAllocation: { namespaces: ["shop", "bank"] },
+      });
+      await judge("yaml");
+      await yaml.fill(text.replace("/28", "/29"));
+      await preview();
+      await click("Cancel");
+      await yaml.waitFor();
+      await click("Edit as a form");
+      expect(await ranges().inputValue()).toBe("192.0.2.64/29\n192.0.2.96-192.0.2.99");
+    });
+
     if (hasScript) {
-      test("fields and YAML follow each other, and the last edit counts", async () => {
-        await page.goto(`${origin}/configuration/edit/IPAddressPool/other`);
-        const yaml = page.getByRole("textbox", { name: "YAML" });
-        const [text, listed] = [await yaml.inputValue(), await ranges().inputValue()];
-        await ranges().fill("192.0.2.16/30");
-        await ranges().blur();
-        await eventually("the YAML follows", async () => (await yaml.inputValue()).includes("/30"));
-        await yaml.fill(text);
-        await yaml.blur();
-        await eventually("the field follows", async () => (await ranges().inputValue()) === listed);
-        await yaml.fill(text.replace("192.0.2.16/28", "192.0.2.16/31"));
+      test("the browser asks before it leaves only while the form differs from what is stored", async () => {
+        await page.goto(`${origin}/configuration/edit/IPAddressPool/only-v6`);
+        const stored = await ranges().inputValue();
+        await ranges().fill("2001:db8::/121");
+        await ranges().fill(stored);
+        await click("Edit as YAML");
+        await page.getByRole("textbox", { name: "YAML" }).waitFor();
+        await page.reload();
+        await ranges().fill("2001:db8::/121");
         await preview();
-        expect(await page.locator(".diff").textContent()).toContain("192.0.2.16/31");
+        await withDialog(() => page.reload());
+        await ranges().fill("2001:db8::/121");
+        await page.getByRole("link", { name: "Discard" }).click();
+        await page.getByRole("link", { name: "Edit: only-v6" }).click();
+        await ranges().fill("2001:db8::/121");
+        await preview();
+        await click("Save pool only-v6");
+        await page.getByRole("status").getByText("Saved").waitFor();
+        await page.reload();
+        await page.goBack();
+        await eventually(
+          "the editor has the stored value",
+          async () => (await ranges().inputValue()) === "2001:db8::/121",
+        );
       });
     }
+
+    test("Cancel of a button's preview leads back to its page", async () => {
+      await page.goto(`${origin}/configuration`);
+      await click("Delete: other");
+      await page.getByRole("link", { name: "Cancel" }).click();
+      await page.getByRole("button", { name: "Delete: other" }).waitFor();
+      expect(page.url()).toBe(`${origin}/configuration`);
+    });
 
     test("Services with long names have a row each, and the page fits the screen", async () => {
       const names = Array.from({ length: 10 }, (_, index) => `${longName.slice(2)}${index}`);
@@ -213,6 +254,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await preview();
       await click("Cancel");
       expect(await pin.inputValue()).toBe("192.0.2.14");
+      await forgetInput(page);
       await page.goto(`${origin}/pools/other`);
       await page.getByLabel("for Service").fill("web");
       await page.getByLabel("for Service").press("Enter");

@@ -96,13 +96,14 @@ describe.skipIf(noBrowser !== undefined)(`in a browser${noBrowser ? ` (${noBrows
   test("a form that the server cannot read stays as it is, below the reason", async () => {
     const page = await browser.context.newPage();
     await page.goto(`${origin}/login?token=admin&next=/configuration/new/IPAddressPool`);
+    await page.getByRole("button", { name: "Edit as YAML" }).click();
     const editor = page.locator("#object-text");
     // Each syllable takes nine bytes in a form.
     const text = "# 가나다라마바사아자차\n".repeat(50_000);
     // The browser would spend seconds of CPU time on each layout of so much Korean text.
     await editor.evaluate((area) => area.style.setProperty("content-visibility", "hidden"));
     await editor.evaluate((area, value) => void Object.assign(area, { value }), text);
-    await page.locator("#editor-text button").click();
+    await page.getByRole("button", { name: "Preview" }).click();
     await page.locator("#notice", { hasText: "larger than 4,096 KiB" }).waitFor();
     expect(await editor.evaluate((area) => area.value.length)).toBe(text.length);
     expect(new URL(page.url()).pathname).toBe("/configuration/new/IPAddressPool");

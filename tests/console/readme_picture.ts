@@ -12,7 +12,7 @@ import { openScene } from "./scenes.ts";
 
 const [path = join(import.meta.dir, "../../docs/images/overview.png")] = process.argv.slice(2);
 
-const scene = await openScene({ nodes: 3, services: 6 });
+const scene = await openScene({ nodes: 3, services: 6, wasObserved: true });
 const browser = await openBrowser();
 try {
   scene.countTraffic();
@@ -20,6 +20,7 @@ try {
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.emulateMedia({ colorScheme: "light", reducedMotion: "reduce" });
   await page.goto(scene.login);
+  await page.getByText("not observed").waitFor({ state: "detached" });
   await page.screenshot({ path });
   console.log(path);
 } finally {

@@ -3,7 +3,9 @@
  * own elections, so faults can be played and mended.
  */
 
+import { encode, incidentsFormat } from "#controller/incidents/stored.ts";
 import { facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { emptyRecord } from "#core/incidents/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { announcedService, electionOf, isAdvertised } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
@@ -18,12 +20,14 @@ const names = ["shop/web", "shop/api", "edge/ingress", "data/postgres", "edge/dn
 /**
  * Every third Service is announced over BGP, or all but a third if there are many. The token `tenant` has rights in that namespace.
  * With `hasLongNames`, every name has the 63 characters of a DNS label, and the addresses are IPv6 with all their digits.
+ * With `wasObserved`, a controller has run for as long as the Services exist.
  */
 export async function openScene({
   nodes: nodeCount = 3,
   services = 6,
   tenant = "",
   hasLongNames = false,
+  wasObserved = false,
 } = {}) {
   // Without a hyphen, a browser finds no place to break the name.
   const named = (name: string): string => (hasLongNames ? `${name}-`.padEnd(63, "longname") : name);
@@ -57,6 +61,11 @@ export async function openScene({
     await client.create(resources.nodes, { metadata: { name, labels } });
   }
   if (tenant) await addTenant(api, tenant);
+  if (wasObserved) {
+    const observed = [{ startedAt: Date.now() - 2 * 86_400_000, endedAt: Infinity }];
+    const text = encode({ ...emptyRecord, observed }, Date.now());
+    await incidentsFormat.write(client, ownNamespace, { text });
+  }
   const opened = await openRealConsole(api, { services: 0, nodes: 0 }, 0);
   const cluster = new TestCluster(opened.loop);
   const { state } = cluster;

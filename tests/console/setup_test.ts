@@ -13,7 +13,7 @@ import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
 const form = { protocol: "layer2", pool: "mine", addresses: "198.51.100.0/28" };
 
-/** Logs in. The result posts a form, or without one gets the page, and follows a redirect. */
+/** Logs in. The result posts a form, or without one gets the page. It follows a redirect, and confirms a preview. */
 async function browser(
   send: (url: string, init: RequestInit) => Promise<Response>,
   at: string,
@@ -32,7 +32,10 @@ async function browser(
       .map((line) => line.split(";")[0])
       .join("; ");
     const next = answer.headers.get("Location");
-    return next ? await open(next) : { status: answer.status, text: seen(await answer.text()) };
+    if (next) return await open(next);
+    const html = await answer.text();
+    const [, outcome] = /name="outcome" value="([^"]+)"/.exec(html) ?? [];
+    return outcome ? await open(path, { ...fields, outcome }) : { status: answer.status, text: seen(html) };
   }
   await open("/login", { token });
   return open;
@@ -64,7 +67,7 @@ describe("with few rights", () => {
   test("a reader is told which role is needed, and cannot start a test", async () => {
     const open = await userWhoCreates();
     for (const path of ["/", "/setup"]) expect((await open(path)).text).toContain("metallb-console-admin");
-    expect((await open("/setup")).text).not.toContain("Create the pool and test it");
+    expect((await open("/setup")).text).not.toContain("Preview");
     expect((await open("/setup/test", form)).status).toBe(403);
   });
 

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
-import { noBrowser, test, useBrowser } from "../console/browser.ts";
+import { forgetInput, noBrowser, test, useBrowser } from "../console/browser.ts";
 import { eventually } from "../support/eventually.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { bgpService, demo } from "./support/manifests.ts";
@@ -104,20 +104,22 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
   async function enterWrongRanges(): Promise<void> {
     const field = page.getByLabel("Addresses", { exact: true });
     await field.fill("192.168.1.250-192.168.1.240");
-    await click("Create the pool and test it");
+    await click("Preview");
     await page.locator("#setup-addresses[aria-invalid]").waitFor();
     expect(await field.inputValue()).toBe("192.168.1.250-192.168.1.240");
     await page.screenshot({ path: join(artifacts, "wrong.png") });
     await field.fill("192.168.1.10-192.168.1.20");
-    await click("Create the pool and test it");
-    await page.getByRole("button", { name: "Create the pool anyway" }).waitFor();
+    await click("Preview");
+    await page.getByText("Nodes or other hosts use 192.168.1.11").waitFor();
+    await forgetInput(page);
     expect(await names("ipaddresspools,l2advertisements")).toEqual([]);
   }
 
-  /** One click makes pool and advertisement and tests them, and leaves no Service. */
+  /** The preview's button makes pool and advertisement and tests them, and leaves no Service. */
   async function createAndTest(): Promise<void> {
     const services = await names("services");
     await page.goto(`${origin}/setup`);
+    await click("Preview");
     await click("Create the pool and test it");
     await heading("192.168.1.234 works");
     const steps = await page.locator(".steps").textContent();
@@ -143,8 +145,8 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.getByLabel("Addresses", { exact: true }).fill("192.168.1.245/32");
     expect(await page.getByText("No host answers.").count()).toBe(0);
     await page.getByText("Nodes or other hosts use 192.168.1.245.").waitFor();
+    await click("Preview");
     await click("Create the pool and test it");
-    await click("Create the pool anyway");
     await heading("The address does not work yet");
     await page.screenshot({ path: join(artifacts, "fails.png") });
     expect((await names("services")).join()).not.toContain("metallb-address-test");
@@ -157,6 +159,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.getByLabel("Addresses", { exact: true }).fill("198.51.100.0/28");
     await page.getByLabel("Router's address").fill("192.168.1.1");
     await page.getByLabel("Name").fill("bgp-pool");
+    await click("Preview");
     await click("Create the pool and test it");
     // The sandbox's router has another AS number than the suggested one, until it gets the printed configuration.
     await heading("The AS numbers of the router and the BGPPeer do not match");

@@ -24,7 +24,7 @@ export {
   readCapabilities,
 } from "./capabilities.ts";
 export * from "./community.ts";
-export { BgpError, bgpError, type CeaseReason, type SubcodeName } from "./error.ts";
+export { BgpError, bgpError, type CeaseReason, notificationTable, type SubcodeName } from "./error.ts";
 export * from "./family.ts";
 export { MessageFramer } from "./framer.ts";
 export { decodeMessage, encodeMessage } from "./message.ts";

@@ -14,8 +14,8 @@ export function active(session: Session, event: Event, context: Context): Step {
     case "TcpConnectionConfirmed":
       return toOpenSent(session, event.bgpIdentifier, context);
     case "TcpConnectionFails":
-      return failByTcp(session, event.reason, context);
+      return failByTcp(session, event, context);
     default:
-      return failByTcp(session, `${event.type} in state ${session.state}`, context);
+      return failByTcp(session, { reason: `${event.type} in state ${session.state}` }, context);
   }
 }

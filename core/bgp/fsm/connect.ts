@@ -1,6 +1,7 @@
+import { reason } from "#core/reason/mod.ts";
 import { active } from "./active.ts";
 import type { Event } from "./event.ts";
-import { tcpErrorText } from "./failures.ts";
+import { tcpFailure } from "./failures.ts";
 import type { Context, Session, Step } from "./session.ts";
 import { toConnect } from "./steps.ts";
 
@@ -8,6 +9,7 @@ import { toConnect } from "./steps.ts";
 export function connect(session: Session, event: Event, context: Context): Step {
   if (event.type !== "ConnectRetryTimer_Expires") return active(session, event, context);
   const text = `TCP connection: no answer within ${session.parameters.connectRetryTimeMs / 1000} s`;
-  const waiting = { ...session, lastError: { at: context.now, text: tcpErrorText(session, text) } };
+  const failure = tcpFailure(session, { reason: text, why: reason("session.no-answer") });
+  const waiting = { ...session, lastError: { at: context.now, ...failure } };
   return toConnect(waiting, context, { type: "disconnect" });
 }

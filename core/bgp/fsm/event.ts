@@ -1,3 +1,4 @@
+import type { Reason } from "#core/reason/mod.ts";
 import type {
   BgpError,
   BgpMessage,
@@ -38,6 +39,8 @@ export type PeerEndEvent =
   | {
       readonly type: "TcpConnectionFails";
       readonly reason: string;
+      /** The default is that a connection has ended. */
+      readonly why?: Reason;
       /** This side closed a connection that the peer still considers up. */
       readonly isGivenUp?: boolean;
     }

@@ -1,3 +1,4 @@
+import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type BgpError,
@@ -6,12 +7,14 @@ import {
   describeNotification,
   type NotificationMessage,
   notificationOf,
+  notificationTable,
   type SubcodeName,
 } from "../codec/mod.ts";
 import type { Event, PeerEndEvent, StopEvent } from "./event.ts";
 import { refusedAsOf } from "./open_check.ts";
 import {
   type Context,
+  type Failure,
   type FsmAction,
   type Restart,
   type Session,
@@ -63,10 +66,10 @@ export function stop(session: Session, event: StopEvent, context: Context): Step
   return [idle, leave(session, notification, isSilent ? "own" : undefined)];
 }
 
-/** The session failed and is tried again after a pause. `text` is the reason. */
+/** The session failed and is tried again after a pause. */
 function fail(
   session: Session,
-  text: string,
+  failure: Failure,
   context: Context,
   { notification, restart }: { notification?: NotificationMessage; restart?: Restart },
 ): Step {
@@ -81,7 +84,7 @@ function fail(
     timers: { IdleHoldTimer: now + retryPauseMs(session, ConnectRetryCounter, context) },
     ConnectRetryCounter,
     ...(wasUp && { oscillations: ConnectRetryCounter }),
-    lastError: { at: now, text },
+    lastError: { at: now, ...failure },
     flaps: session.flaps + (wasUp ? 1 : 0),
     // After a session, offer all capabilities again: the router may return with another version.
     ...(withheld && !wasUp && { withheld }),
@@ -100,18 +103,28 @@ function wasStable({ state, since, parameters }: Session, now: SteadyMs): boolea
   return state === "Established" && now - since >= parameters.idleHoldTimeMaxMs;
 }
 
-/** The reason for a TCP failure. After a NOTIFICATION its text is kept, because that is the actual reason. */
-export function tcpErrorText(session: Session, reason: string): string {
-  return session.lastNotification ? `${reason}; before that ${session.lastNotification}` : reason;
+type TcpEnd = Pick<Extract<Event, { type: "TcpConnectionFails" }>, "reason" | "why">;
+
+/** After a NOTIFICATION its text is kept, because that is the actual reason. */
+export function tcpFailure({ lastNotification }: Session, end: TcpEnd): Failure {
+  const text = lastNotification ? `${end.reason}; before that ${lastNotification.text}` : end.reason;
+  return { text, why: end.why ?? reason("session.connection-lost") };
 }
 
 /** The TCP connection failed or was lost. */
-export function failByTcp(session: Session, reason: string, context: Context): Step {
+export function failByTcp(session: Session, end: TcpEnd, context: Context): Step {
   const restart = session.negotiated?.gracefulRestart ? "peer" : undefined;
-  return fail(session, tcpErrorText(session, reason), context, { restart });
+  return fail(session, tcpFailure(session, end), context, { restart });
 }
 
-function notified(session: Session, lastNotification: string, refusedAS?: Session["refusedAS"]): Session {
+function whyNotified(by: "node" | "router", { code, subcode }: NotificationMessage): Reason {
+  const { Cease: cease, "Hold Timer Expired": holdTimer } = notificationTable;
+  if (code === cease.code && subcode === cease.subcodes["BFD Down"]) return reason("session.bfd-down");
+  if (code === holdTimer.code && by === "node") return reason("session.hold-timer");
+  return reason(`session.closed-by-${by}`, { notification: `${code}/${subcode}` });
+}
+
+function notified(session: Session, lastNotification: Failure, refusedAS?: Session["refusedAS"]): Session {
   return { ...session, lastNotification, refusedAS };
 }
 
@@ -130,27 +143,29 @@ function leave(
 /** Ends the session with a NOTIFICATION for this error. */
 export function failWith(session: Session, error: BgpError, context: Context): Step {
   const text = `NOTIFICATION sent: ${error.message}`;
-  return fail(notified(session, text, refusedAsOf(error)), text, context, {
-    notification: notificationOf(error),
-  });
+  const notification = notificationOf(error);
+  const failure = { text, why: whyNotified("node", notification) };
+  return fail(notified(session, failure, refusedAsOf(error)), failure, context, { notification });
 }
 
 /** The peer, or TCP, ended the session. RFC 4271 §6.4: a NOTIFICATION is never answered with one. */
 function failByPeer(session: Session, event: PeerEndEvent, context: Context): Step {
-  if (event.type === "TcpConnectionFails") return failByTcp(session, event.reason, context);
-  const words = `NOTIFICATION received: ${describeNotification(event.message)}`;
+  if (event.type === "TcpConnectionFails") return failByTcp(session, event, context);
+  const text = `NOTIFICATION received: ${describeNotification(event.message)}`;
+  const failure = { text, why: whyNotified("router", event.message) };
   const withheld = withheldAfter(session, event.message);
   const refusedAS = refusedAsOf(event.message) === undefined ? undefined : "own";
-  if (!withheld) return fail(notified(session, words, refusedAS), words, context, {});
+  if (!withheld) return fail(notified(session, failure, refusedAS), failure, context, {});
   const left = withheld === "all" ? "capabilities" : `capabilities ${withheld.join(", ")}`;
-  const text = `${words}; the next OPEN goes without ${left}`;
-  return fail({ ...notified(session, text), withheld }, text, context, {});
+  const retried = { ...failure, text: `${text}; the next OPEN goes without ${left}` };
+  return fail({ ...notified(session, retried), withheld }, retried, context, {});
 }
 
 /** AutomaticStop, OpenCollisionDump: we end the session, and connect again after a pause. */
 function failWithCease(session: Session, notification: NotificationMessage, context: Context): Step {
   const text = `NOTIFICATION sent: ${describeNotification(notification)}`;
-  return fail(notified(session, text), text, context, { notification });
+  const failure = { text, why: whyNotified("node", notification) };
+  return fail(notified(session, failure), failure, context, { notification });
 }
 
 const messageCodes: Readonly<Record<string, number>> = {

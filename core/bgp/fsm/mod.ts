@@ -17,6 +17,7 @@ export { Journal, type JournalEntry, type MessageCounts } from "./journal.ts";
 export {
   acceptedSession,
   expiredTimers,
+  type Failure,
   type FsmAction,
   type Negotiated,
   newSession,

@@ -1,6 +1,6 @@
 import { BgpError, type OpenMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
-import { failByTcp, failWith, retryPauseMs, tcpErrorText, whileConnected } from "./failures.ts";
+import { failByTcp, failWith, retryPauseMs, tcpFailure, whileConnected } from "./failures.ts";
 import { negotiate } from "./open_check.ts";
 import { type Context, type Session, type Step, withJitter } from "./session.ts";
 import { enter, restartHold, restartKeepalive, stay } from "./steps.ts";
@@ -15,9 +15,7 @@ export function openSent(session: Session, event: Event, context: Context): Step
     case "BGPOpen":
       return receiveOpen(session, event.message, context);
     case "TcpConnectionFails":
-      return event.isGivenUp
-        ? failByTcp(session, event.reason, context)
-        : closed(session, event.reason, context);
+      return event.isGivenUp ? failByTcp(session, event, context) : closed(session, event.reason, context);
     default:
       return whileConnected(session, event, context);
   }
@@ -53,11 +51,11 @@ function closed(session: Session, reason: string, context: Context): Step {
     session.flaps > 0
       ? ""
       : ": it may be waiting after an error, or have no neighbor configured for this node";
-  const text = tcpErrorText(session, `${reason} before its OPEN${guess}`);
+  const failure = tcpFailure(session, { reason: `${reason} before its OPEN${guess}` });
   const change = {
     timers: session.parameters.isPassive ? {} : { ConnectRetryTimer },
     ConnectRetryCounter,
-    lastError: { at: context.now, text },
+    lastError: { at: context.now, ...failure },
   };
   return stay(enter(session, "Active", context.now, change), { type: "disconnect" });
 }

@@ -1,4 +1,5 @@
 import type { Family } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressFamily, BgpMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
@@ -105,16 +106,22 @@ export interface Session {
   readonly bgpIdentifier: number;
   /** Set from OpenConfirm on. */
   readonly negotiated?: Negotiated;
-  /** Text of the last NOTIFICATION since the peer was last Established: later TCP failures are less informative. */
-  readonly lastNotification?: string;
+  /** The last NOTIFICATION since the peer was last Established: later TCP failures are less informative. */
+  readonly lastNotification?: Failure;
   /** The peer's AS number if that NOTIFICATION refused it, or "own" if the peer refused this node's. */
   readonly refusedAS?: number | "own";
   /** The last error, kept until the next one. */
-  readonly lastError?: { readonly at: SteadyMs; readonly text: string };
+  readonly lastError?: Failure & { readonly at: SteadyMs };
   /** Capabilities, by code, that the peer has refused since it was last Established (RFC 5492 §3). */
   readonly withheld?: "all" | readonly number[];
   /** How often Established was lost, without an administrator's stop. */
   readonly flaps: number;
+}
+
+/** Why a session or an attempt has failed: in the protocol's own words, and as a reason that can be translated. */
+export interface Failure {
+  readonly text: string;
+  readonly why: Reason;
 }
 
 /** Actions for the driver, in order. */

@@ -17,7 +17,11 @@ test("the peer has the time of an attempt for its OPEN, and at most four minutes
 
 test("an attempt without an answer is reported, and the time in Connect goes on", () => {
   const retrying = at(11_000, sessions.Connect, ConnectRetryTimer_Expires);
-  expect(retrying.lastError).toEqual({ at: 11_000, text: "TCP connection: no answer within 10 s" });
+  expect(retrying.lastError).toEqual({
+    at: 11_000,
+    text: "TCP connection: no answer within 10 s",
+    why: { code: "session.no-answer", params: {} },
+  });
   expect(retrying.since).toBe(context.now);
   expect(at(12_000, retrying, examples.Tcp_CR_Acked).since).toBe(12_000);
 });

@@ -136,9 +136,10 @@ export const sessionSchema = v.object({
     v.object({
       at: instant,
       text,
-      why: v.optional(about("The error as data, if we know its cause", reasonSchema)),
+      why: v.optional(about("The error's cause", reasonSchema)),
     }),
   ),
+  hasTimedOut: v.optional(about("The node's hold timer has ended the last session or attempt", flag)),
   flaps: count,
   /** The controller fills this field. */
   hasWorked: v.optional(

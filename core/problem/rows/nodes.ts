@@ -2,6 +2,7 @@ import type { ProblemRow } from "../row.ts";
 import {
   checkNftables,
   nodeDown,
+  objectFinding,
   openPorts,
   outOfService,
   replacePods,
@@ -40,6 +41,7 @@ export const nodeRows = {
       "announce.not-yet",
       "announce.speaker-unread",
       "bgp.session-down",
+      "bgp.session-failing",
       "bgp.not-forwarded",
       "delivery.failed",
       "delivery.failed-by-others",
@@ -116,6 +118,17 @@ export const nodeRows = {
     remedy: {
       en: "Remove speaker.silent from the Node's annotation metallb.io/ignore-findings. If the node is often switched off, add node.not-off to the annotation instead",
       ko: "노드의 metallb.io/ignore-findings 애너테이션에서 speaker.silent를 제거하세요. 자주 끄는 노드라면 대신 애너테이션에 node.not-off를 추가하세요",
+    },
+  },
+  "node.drain-unmet": {
+    ...objectFinding,
+    text: {
+      en: "the drain of {node} is not complete: {details}",
+      ko: "{node} 노드의 드레인이 끝나지 않았습니다: {details}",
+    },
+    remedy: {
+      en: "End the drain of another node, or give the Service a Pod on a node that is not drained. A reboot of {node} now causes an outage",
+      ko: "다른 노드의 드레인을 끝내거나, 드레인되지 않은 노드에 서비스의 파드를 두세요. 지금 {node} 노드를 재부팅하면 장애가 발생합니다",
     },
   },
   "node.isolated": {

@@ -71,6 +71,17 @@ export const serviceRows = {
       ko: "요청을 고치거나 요청한 대상을 쓸 수 있게 하세요. 그때까지 서비스는 현재 주소를 유지합니다",
     },
   },
+  "announce.preferred-unmet": {
+    ...objectFinding,
+    text: {
+      en: "the preferred node {node} does not get the address: {details}",
+      ko: "선호 노드({node})가 주소를 맡지 않습니다: {details}",
+    },
+    remedy: {
+      en: "Correct or remove the Service's annotation metallb.io/preferred-node, or let that node announce the address",
+      ko: "서비스의 metallb.io/preferred-node 애너테이션을 고치거나 제거하세요. 또는 그 노드가 주소를 광고할 수 있게 하세요",
+    },
+  },
   "service.address-kept": {
     ...objectFinding,
     text: {

@@ -154,7 +154,6 @@ export const announcementsTexts = {
     "{winner} comes before {node}, because all Pods that use this address for egress are there",
   "announce.won-preferred": "the Service prefers {node} in metallb.io/preferred-node",
   "announce.preferred-elsewhere": "the Service prefers {winner} to {node}",
-  "announce.preferred-unmet": "the preferred node {node} does not get the address: {details}",
   "announce.preferred-unknown": "the cluster has no node {node}",
   "announce.preferred-several": "the addresses of a Service with metallb.io/addresses go to different nodes",
   "announce.preferred-shared":

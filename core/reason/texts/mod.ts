@@ -11,6 +11,7 @@ import { rightsTexts } from "./rights.ts";
 import { routeProgressTexts } from "./route_progress.ts";
 import { ruleTexts } from "./rules.ts";
 import { schemaTexts } from "./schema.ts";
+import { sessionFailureTexts } from "./session_failures.ts";
 import { statesTexts } from "./states.ts";
 import { steeringTexts } from "./steering.ts";
 
@@ -30,6 +31,7 @@ export const reasonTexts = {
   ...steeringTexts,
   ...acceptedRoutesTexts,
   ...routeProgressTexts,
+  ...sessionFailureTexts,
   ...ruleTexts,
   ...statesTexts,
   ...schemaTexts,

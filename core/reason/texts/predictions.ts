@@ -14,6 +14,7 @@ export const predictionsTexts = {
     "node {node} stops answering on {interfaces}; clients on that network lose the addresses",
   "predict.pinned": "the Service asks for {wanted} with {setting} and accepts nothing else, but {details}",
   "predict.from-network": 'pool "{pool}" gets its addresses from the network',
+  "predict.service-field": "{field} changes which requests reach which Pods. The Service may stop answering",
   "connections.kept":
     "node {to} forwards open connections to node {from}, which serves them for up to {duration}",
   "connections.share":

@@ -38,6 +38,13 @@ export const schemaTexts = {
   "text.reserved":
     "{address} is reserved for {service} already; end that reservation first, or choose another address",
   "text.as-number": '"{text}" is no AS number; write a whole number from 1 to 4294967295',
+  "setup.router-is-node": "{address} is the address of node {node}; write the address of your router",
+  "setup.other-family":
+    "the session with {address} carries no {family} routes; write the router's {family} address, or other addresses",
+  "setup.peer-gets-pools":
+    "the new router also gets the routes of {known}, because their BGPAdvertisements name no peers",
+  "setup.pool-to-peers": "the routes of the new pool also go to {peers}",
+  "setup.addresses-used": "nodes or other hosts use {used}",
   "text.service": '"{text}" names no Service; write namespace/name, such as shop/web',
   "text.foreign-namespace": "your account may try Services of: {namespaces}",
   "metadata.name-taken": '{kind} "{name}" exists already; choose another name',

@@ -5,9 +5,11 @@ import {
   type ClusterState,
   compareNames,
   reportOf,
+  withLastError,
 } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import type { ReasonCode } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import { routingNodes } from "../announcements.ts";
 import { deadNodes } from "../dead_pods.ts";
@@ -59,24 +61,21 @@ function sessionsDown(state: ClusterState): Detected[] {
 function sessionDown(state: ClusterState, sessions: readonly [BgpSessionRow, ...BgpSessionRow[]]): Detected {
   const wrongAs = sessions.map(whyWrongAs).find(Boolean);
   const telling = sessions.find(({ lastError }) => lastError) ?? sessions[0];
-  const error = telling.lastError?.text ?? telling.state;
+  const error = telling.lastError ?? { text: telling.state };
+  const names = { peer: telling.peer, address: telling.address };
   return {
     code: wrongAs?.code ?? "bgp.session-down",
     subject: peer(telling.peer),
-    why: wrongAs ?? whyDown(state, sessions, { peer: telling.peer, address: telling.address, error }),
-    text: wrongAs ? undefined : error,
+    why: wrongAs ?? withLastError(downCode(state, sessions), names, error),
+    text: wrongAs ? undefined : error.text,
     since: Math.min(...sessions.map(({ downSince, since }) => downSince ?? since)),
     nodes: nodesOf(sessions),
   };
 }
 
-function whyDown(
-  state: ClusterState,
-  sessions: readonly BgpSessionRow[],
-  params: Reason["params"],
-): Reason | undefined {
-  if (sessions.every(({ hasWorked }) => hasWorked)) return reason("bgp.session-lost", params);
-  return sessions.every((session) => isMultihop(state, session)) ? reason("bgp.multihop", params) : undefined;
+function downCode(state: ClusterState, sessions: readonly BgpSessionRow[]): ReasonCode {
+  if (sessions.every(({ hasWorked }) => hasWorked)) return "bgp.session-lost";
+  return sessions.every((session) => isMultihop(state, session)) ? "bgp.multihop" : "bgp.session-failing";
 }
 
 function withoutBfd(state: ClusterState): Detected[] {

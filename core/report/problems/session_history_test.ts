@@ -15,7 +15,11 @@ const problemOf = (cluster) =>
 
 test("a session that never worked is reported without a history", () => {
   const problem = problemOf(started().speaker("node1", down()));
-  expect([problem.code, problem.why, problem.text]).toEqual(["bgp.session-down", undefined, error]);
+  expect([problem.code, problem.why.code, problem.text]).toEqual([
+    "bgp.session-down",
+    "bgp.session-failing",
+    error,
+  ]);
 });
 
 test("the controller remembers that a session worked, although the speaker has restarted since", () => {
@@ -36,12 +40,12 @@ test("a session from before an edit says nothing about the new settings", () => 
     .speaker("node1", up())
     .configure(peer({ password: "new" }));
   cluster.speaker("node1", up());
-  expect(problemOf(cluster.speaker("node1", down({ flaps: 1 }))).why).toBeUndefined();
+  expect(problemOf(cluster.speaker("node1", down({ flaps: 1 }))).why.code).toBe("bgp.session-failing");
   cluster.speaker("node1", up(60_000));
   expect(problemOf(cluster.speaker("node1", down())).why.code).toBe("bgp.session-lost");
 });
 
 test("a node that joins again under its old name has no history", () => {
   const cluster = started().speaker("node1", up()).send({ type: "node", name: "node1" });
-  expect(problemOf(cluster.speaker("node1", down())).why).toBeUndefined();
+  expect(problemOf(cluster.speaker("node1", down())).why.code).toBe("bgp.session-failing");
 });

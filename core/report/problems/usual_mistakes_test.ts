@@ -59,9 +59,9 @@ describe("AS numbers", () => {
 
 test.each([
   ["beyond the nodes' subnets", { address: "10.0.0.1" }, "bgp.multihop"],
-  ["in the nodes' subnet", {}, undefined],
-  ["with iBGP", { address: "10.0.0.1", peerASN: 64512 }, undefined],
-  ["in a VRF", { address: "10.0.0.1", vrf: "red" }, undefined],
+  ["in the nodes' subnet", {}, "bgp.session-failing"],
+  ["with iBGP", { address: "10.0.0.1", peerASN: 64512 }, "bgp.session-failing"],
+  ["in a VRF", { address: "10.0.0.1", vrf: "red" }, "bgp.session-failing"],
   ["that has worked", { address: "10.0.0.1", hasWorked: true }, "bgp.session-lost"],
 ])("multihop is named only for eBGP with a distant router: one %s", (_, more, code) => {
   const [problem] = problemsOf(running([routed, bgp(), peer()], failing(more)));
@@ -74,10 +74,10 @@ test.each([
 ])(
   "after an expired hold timer, a router holds routes only of a session that was up (%d times)",
   (flaps, held) => {
-    const lastError = { at: 0, text: "NOTIFICATION sent: Hold Timer Expired (no OPEN for 10 s)" };
-    const cluster = running([routed, bgp(), peer()], failing({ downSince: 0, lastError, flaps })).service(
-      "web",
-    );
+    const cluster = running(
+      [routed, bgp(), peer()],
+      failing({ downSince: 0, hasTimedOut: true, flaps }),
+    ).service("web");
     const found = problemsOf(cluster).filter(({ code }) => code === "bgp.held-routes");
     expect(found.map(({ subject }) => subject)).toEqual(held);
   },

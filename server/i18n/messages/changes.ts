@@ -16,16 +16,17 @@ export const en = {
 
   "editor.new": "New {kind}",
   "editor.change": "{kind} {name}",
-  "editor.fields": "Settings",
+  "editor.show.fields": "Edit as a form",
+  "editor.show.text": "Edit as YAML",
   "editor.unreadable": "The YAML cannot be read: {fault}",
   "editor.preview": "Preview",
-  "editor.previewText": "Preview YAML",
 
   "field.metadata.name": "Name",
   "field.addresses": "Address ranges",
   "field.autoAssign": "Give to any Service (autoAssign)",
   "field.avoidBuggyIPs": "Leave out .0 and .255 (avoidBuggyIPs)",
   "field.ipAddressPools": "Pools",
+  "field.namespaces": "Namespaces, one per line (none: all)",
   "field.interfaces": "Interfaces, one per line (none: all)",
   "field.peers": "Peers",
   "field.aggregationLength": "Prefix length, IPv4",
@@ -69,6 +70,7 @@ export const en = {
   "help.avoidBuggyIPs": "Some old devices drop packets for addresses that end in .0 or .255.",
   "help.ipAddressPools":
     "Their addresses are announced. None selected: all pools, unless the YAML has ipAddressPoolSelectors.",
+  "help.namespaces": "Only Services in these namespaces get addresses from this pool.",
   "help.interfaces": "Nodes answer ARP and NDP only on these.",
   "help.peers": "They get the routes. None selected: all peers.",
   "help.aggregationLength": "32 sends a route for each address; a shorter prefix covers several.",
@@ -126,6 +128,7 @@ export const en = {
   "action.unreserve": "End the reservation for {name}",
   "action.announceAgain": "Announce {name} again",
   "action.anyway": "{action} anyway",
+  "action.undo": "Undo: {action}",
 
   "fate.unreachable": "{count} Service becomes unreachable|{count} Services become unreachable",
   "fate.refused":
@@ -181,6 +184,7 @@ export const en = {
   "effects.routesOf":
     "Peer {peer} will have {count} route: {changes}.|Peer {peer} will have {count} routes: {changes}.",
   "effects.services": "Affected Services",
+  "effects.uncertain": "Some effects cannot be predicted",
   "effects.noService": "No Service changes its address or its node",
   "effects.noAddress": "No address",
   "effects.noNode": "Not announced",
@@ -220,7 +224,6 @@ export const en = {
   "playground.title": "Try a Service",
   "playground.hint": "See which address and node a new Service would get. Nothing is created.",
   "playground.do": "Try",
-  "playground.doText": "Try YAML",
   "playground.podNodes": "Nodes with a ready Pod",
   "playground.everyNode": "Every node",
   "playground.outcome": "Result for {service}",
@@ -260,16 +263,17 @@ export const ko: Record<keyof typeof en, string> = {
 
   "editor.new": "새 {kind}",
   "editor.change": "{kind} {name} 수정",
-  "editor.fields": "설정",
+  "editor.show.fields": "양식으로 편집",
+  "editor.show.text": "YAML로 편집",
   "editor.unreadable": "YAML을 읽을 수 없습니다: {fault}",
   "editor.preview": "미리 보기",
-  "editor.previewText": "YAML로 미리 보기",
 
   "field.metadata.name": "이름",
   "field.addresses": "주소 범위",
   "field.autoAssign": "모든 서비스에 할당 (autoAssign)",
   "field.avoidBuggyIPs": ".0과 .255 제외 (avoidBuggyIPs)",
   "field.ipAddressPools": "풀",
+  "field.namespaces": "네임스페이스 (한 줄에 하나, 비우면 전체)",
   "field.interfaces": "인터페이스 (한 줄에 하나, 비우면 전체)",
   "field.peers": "피어",
   "field.aggregationLength": "IPv4 프리픽스 길이",
@@ -313,6 +317,7 @@ export const ko: Record<keyof typeof en, string> = {
   "help.avoidBuggyIPs": "오래된 장비 중에는 .0이나 .255로 끝나는 주소의 패킷을 버리는 것이 있습니다.",
   "help.ipAddressPools":
     "이 풀의 주소를 광고합니다. 선택하지 않고 YAML에 ipAddressPoolSelectors도 없으면 모든 풀입니다.",
+  "help.namespaces": "이 네임스페이스의 서비스만 이 풀의 주소를 받습니다.",
   "help.interfaces": "노드는 이 인터페이스에서만 ARP와 NDP에 응답합니다.",
   "help.peers": "이 피어에 경로를 보냅니다. 선택하지 않으면 모든 피어입니다.",
   "help.aggregationLength": "32이면 주소마다 경로를 보내고, 더 짧으면 여러 주소를 한 경로로 묶습니다.",
@@ -371,6 +376,7 @@ export const ko: Record<keyof typeof en, string> = {
   "action.unreserve": "{name} 서비스의 예약 해제",
   "action.announceAgain": "{name} 서비스 다시 광고",
   "action.anyway": "그래도 {action}",
+  "action.undo": "되돌리기: {action}",
 
   "fate.unreachable": "서비스 {count}개에 연결할 수 없게 됩니다",
   "fate.refused": "서비스 {count}개의 요청이 거부됩니다",
@@ -416,6 +422,7 @@ export const ko: Record<keyof typeof en, string> = {
   "effects.routes.changed": "보내는 노드나 속성 변경 {count}개",
   "effects.routesOf": "{peer} 피어의 경로는 {count}개가 됩니다: {changes}.",
   "effects.services": "영향을 받는 서비스",
+  "effects.uncertain": "일부 영향은 예측할 수 없습니다",
   "effects.noService": "주소나 노드가 바뀌는 서비스가 없습니다",
   "effects.noAddress": "주소 없음",
   "effects.noNode": "광고 안 됨",
@@ -454,7 +461,6 @@ export const ko: Record<keyof typeof en, string> = {
   "playground.title": "서비스 시험",
   "playground.hint": "새 서비스가 받을 주소와 노드를 미리 봅니다. 실제로 만들지는 않습니다.",
   "playground.do": "시험",
-  "playground.doText": "YAML 시험",
   "playground.podNodes": "준비된 Pod가 있는 노드",
   "playground.everyNode": "모든 노드",
   "playground.outcome": "{service} 예상 결과",

@@ -94,7 +94,8 @@ export const en = {
   "nodes.count": "{count} node|{count} nodes",
   "nodes.more": "{count} more",
 
-  "menu.label": "Account, language and theme",
+  "menu.label": "Account, manual, language and theme",
+  "menu.manual": "Manual",
 
   "message.home": "To the overview",
   "message.notFoundTitle": "Not found",
@@ -227,7 +228,8 @@ export const ko: Record<keyof typeof en, string> = {
   "nodes.count": "노드 {count}개",
   "nodes.more": "외 {count}개",
 
-  "menu.label": "계정, 언어, 테마",
+  "menu.label": "계정, 매뉴얼, 언어, 테마",
+  "menu.manual": "매뉴얼",
 
   "message.home": "개요로 가기",
   "message.notFoundTitle": "찾을 수 없음",

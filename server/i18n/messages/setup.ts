@@ -25,7 +25,7 @@ export const en = {
   "setup.dhcp":
     "A DHCP server may still hand them out, or a host may be switched off. Keep them out of the DHCP range.",
   "setup.peerAddress": "Router's address",
-  "setup.peerAddressHint": "Every node connects to it. The next page shows its configuration.",
+  "setup.peerAddressHint": "Every node connects to it. The test's page shows its configuration.",
   "setup.peerASN": "Router's AS number",
   "setup.peerASNHint": "If it runs BGP already, use its number.",
   "setup.myASN": "Cluster's AS number",
@@ -35,7 +35,9 @@ export const en = {
   "setup.bgpMakes":
     "An IPAddressPool and a BGPAdvertisement get this name. A BGPPeer is made for the router.",
   "setup.create": "Create the pool and test it",
-  "setup.anyway": "Create the pool anyway",
+  "setup.fixed": "The fault is gone. Test again to finish",
+  "setup.restricted":
+    "The pool serves only certain namespaces or Services. Create a Service that it serves, and test again.",
   "setup.takes": "The test takes a few seconds. If no Service waits, it uses a temporary one.",
   "setup.forbidden": "Your account may not create pools. Ask for the ClusterRole metallb-console-admin.",
   "setup.taken": "{object} exists already, with other values.",
@@ -122,7 +124,7 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.dhcp":
     "DHCP 서버가 나중에 이 주소를 할당하거나 꺼져 있는 호스트가 쓸 수도 있습니다. DHCP 범위에서 제외하세요.",
   "setup.peerAddress": "라우터 주소",
-  "setup.peerAddressHint": "모든 노드가 이 주소에 연결합니다. 다음 화면에서 라우터 설정을 보여 줍니다.",
+  "setup.peerAddressHint": "모든 노드가 이 주소에 연결합니다. 테스트 화면에서 라우터 설정을 보여 줍니다.",
   "setup.peerASN": "라우터의 AS 번호",
   "setup.peerASNHint": "이미 BGP를 쓰고 있다면 그 번호를 입력하세요.",
   "setup.myASN": "클러스터의 AS 번호",
@@ -131,7 +133,9 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.layer2Makes": "이 이름으로 IPAddressPool과 L2Advertisement를 만듭니다.",
   "setup.bgpMakes": "이 이름으로 IPAddressPool과 BGPAdvertisement를 만들고, 라우터의 BGPPeer도 만듭니다.",
   "setup.create": "풀을 만들고 테스트",
-  "setup.anyway": "그래도 풀 만들기",
+  "setup.fixed": "문제가 해결되었습니다. 다시 테스트해 마무리하세요",
+  "setup.restricted":
+    "이 풀은 특정 네임스페이스나 서비스에만 주소를 줍니다. 해당하는 서비스를 만든 뒤 다시 테스트하세요.",
   "setup.takes": "테스트는 몇 초 걸립니다. 대기 중인 서비스가 없으면 임시 서비스를 씁니다.",
   "setup.forbidden": "이 계정에는 풀을 만들 권한이 없습니다. ClusterRole metallb-console-admin을 요청하세요.",
   "setup.taken": "값이 다른 오브젝트가 이미 있습니다: {object}",

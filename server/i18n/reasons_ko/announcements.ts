@@ -157,7 +157,6 @@ export const announcementsKo = {
     "이 주소를 출발지로 쓰는 파드가 모두 {winner} 노드에 있어 그 노드가 {node} 노드보다 우선합니다",
   "announce.won-preferred": "서비스가 metallb.io/preferred-node에서 {node} 노드를 선호합니다",
   "announce.preferred-elsewhere": "서비스가 {node} 노드보다 {winner} 노드를 선호합니다",
-  "announce.preferred-unmet": "선호 노드({node})가 주소를 맡지 않습니다: {details}",
   "announce.preferred-unknown": "클러스터에 {node} 노드가 없습니다",
   "announce.preferred-several": "metallb.io/addresses가 있는 서비스의 주소는 여러 노드에 나뉩니다",
   "announce.preferred-shared":

@@ -12,6 +12,7 @@ import { rightsKo } from "./rights.ts";
 import { routeProgressKo } from "./route_progress.ts";
 import { rulesKo } from "./rules.ts";
 import { schemaKo } from "./schema.ts";
+import { sessionFailuresKo } from "./session_failures.ts";
 import { statesKo } from "./states.ts";
 import { steeringKo } from "./steering.ts";
 
@@ -32,6 +33,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...steeringKo,
   ...acceptedRoutesKo,
   ...routeProgressKo,
+  ...sessionFailuresKo,
   ...rulesKo,
   ...statesKo,
   ...schemaKo,

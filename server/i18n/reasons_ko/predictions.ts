@@ -13,6 +13,8 @@ export const predictionsKo = {
     "{node} 노드가 {interfaces} 인터페이스에서 더 이상 응답하지 않습니다. 그 네트워크의 클라이언트는 주소에 접근할 수 없게 됩니다",
   "predict.pinned": "서비스가 {setting} 설정으로 {wanted}만 요청하므로 다른 주소를 받지 않습니다. {details}",
   "predict.from-network": "“{pool}” 풀은 네트워크에서 주소를 받습니다",
+  "predict.service-field":
+    "{field} 필드는 어떤 요청이 어느 파드에 도달하는지를 바꿉니다. 서비스가 응답하지 않게 될 수 있습니다",
   "connections.kept":
     "{to} 노드가 열려 있는 연결을 {from} 노드로 포워딩하고, 그 노드가 최대 {duration} 동안 계속 처리합니다",
   "connections.share": "{node} 노드가 새 연결의 {percent}%를 처리합니다(metallb.io/serve-from: all-nodes)",

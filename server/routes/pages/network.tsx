@@ -5,7 +5,7 @@ import { type BgpSessionRow, compareNames } from "#core/cluster/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { NewObject } from "../../views/actions/object_list.tsx";
-import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
+import { type BgpMatrix, BgpRegion } from "../../views/bgp.tsx";
 import { Layer2Region } from "../../views/layer2.tsx";
 import {
   historyPath,
@@ -16,11 +16,12 @@ import {
   routesPath,
   speakerPath,
 } from "../../views/paths.ts";
-import { PeerRegion } from "../../views/peer.tsx";
+import { IdlePeerRegion, PeerRegion } from "../../views/peer.tsx";
 import { t } from "../../views/reader.ts";
 import { SpeakerRegion } from "../../views/speaker.tsx";
 import { SpeakersRegion } from "../../views/speakers.tsx";
-import type { ConsoleEnv } from "../context.ts";
+import type { ConsoleEnv, PageContext } from "../context.ts";
+import { findSessions, findSpeakers, isFound } from "../network_lists.ts";
 import { findRoutes, peerSessions } from "../peer_page.ts";
 import { listSchema, parseQuery, pastSchema, routeSchema } from "../query.ts";
 import { detailOf, problemsAbout, showGone, showList, showRegion } from "../show.tsx";
@@ -50,11 +51,25 @@ const nodesPerPage = 25;
 
 networkPages.get("/bgp", (c) => {
   const { port } = c.var;
-  const found = matrixOf(port.sessions(), parseQuery(listSchema, c.req.query()));
-  return showList(c, "bgp", listPath("/bgp", found.query), <BgpRegion {...found} />, {
-    apiPath: "/api/v1/bgp",
-    buttons: <NewObject kind="BGPPeer" />,
-  });
+  const query = parseQuery(listSchema, c.req.query());
+  const found = matrixOf(findSessions(port, query), query);
+  const idlePeers = peersWithoutSessions(c).filter((name) => isFound(query.search, [name]));
+  const shown = new Set([...found.peers.map(({ name }) => name), ...idlePeers]);
+  const problems = port
+    .overview()
+    .problems.filter(
+      ({ about, severity }) => about?.kind === "BGPPeer" && shown.has(about.name) && severity !== "info",
+    );
+  return showList(
+    c,
+    "bgp",
+    listPath("/bgp", found.query),
+    <BgpRegion {...found} {...{ idlePeers, problems }} />,
+    {
+      apiPath: `/api/v1${listPath("/bgp", { search: query.search })}`,
+      buttons: <NewObject kind="BGPPeer" />,
+    },
+  );
 });
 
 networkPages.get("/bgp/:peer", (c) => {
@@ -64,6 +79,9 @@ networkPages.get("/bgp/:peer", (c) => {
   const sessions = peerSessions(port, peer, hours);
   const crumbs = <a href="/bgp">{t("nav.bgp")}</a>;
   const view = { title: peer, section: "bgp", crumbs } as const;
+  const problems = problemsAbout(port, "BGPPeer", peer);
+  if (peersWithoutSessions(c).includes(peer))
+    return showRegion(c, <IdlePeerRegion {...{ peer, problems }} />, { ...view, heading: null });
   if (sessions.length === 0)
     return showGone(c, view, "peer", ["bgp"], {
       title: t("peer.gone", { name: peer }),
@@ -72,7 +90,6 @@ networkPages.get("/bgp/:peer", (c) => {
   const requested = parseQuery(routeSchema, c.req.query());
   const routes = findRoutes(port, { ...requested, peer });
   const query = { ...requested, hours, page: routes.page };
-  const problems = problemsAbout(port, "BGPPeer", peer);
   const props = { peer, sessions, routes, problems, accepted: port.acceptedRoutes?.(peer), query };
   return showList(c, "bgp", peerPath(peer, query), <PeerRegion {...props} />, {
     ...view,
@@ -81,12 +98,17 @@ networkPages.get("/bgp/:peer", (c) => {
   });
 });
 
+/** Such a BGPPeer selects no node, or was rejected. */
+function peersWithoutSessions(c: PageContext): string[] {
+  const withSessions = new Set(c.var.port.sessions().map(({ peer }) => peer));
+  return c.var.features.actions
+    .objects()
+    .flatMap(({ kind, name }) => (kind === "BGPPeer" && !withSessions.has(name) ? name : []))
+    .sort(compareNames);
+}
+
 /** The sessions on one page of the matrix: some of the nodes, and the peers they have. */
-function matrixOf(all: readonly BgpSessionRow[], query: ListQuery): BgpProps {
-  const wanted = query.search.toLowerCase();
-  const matching = all.filter(({ node, peer, address, state }) =>
-    `${node} ${peer} ${address} ${state}`.toLowerCase().includes(wanted),
-  );
+function matrixOf(matching: readonly BgpSessionRow[], query: ListQuery): BgpMatrix {
   const names = [...new Set(matching.map((one) => one.node))].sort(compareNames);
   const nodes = pageOf(names, { page: query.page, pageSize: nodesPerPage });
   const shown = new Set(nodes.rows);
@@ -101,20 +123,14 @@ function matrixOf(all: readonly BgpSessionRow[], query: ListQuery): BgpProps {
 networkPages.get("/speakers", (c) => {
   const { port } = c.var;
   const { search, page } = parseQuery(listSchema, c.req.query());
-  const wanted = search.toLowerCase();
-  const matching = port
-    .speakers()
-    .toSorted(
-      (a, b) => Number(a.answers) - Number(b.answers) || Number(!a.networkFault) - Number(!b.networkFault),
-    )
-    .filter(({ node, pod, address, zone = "" }) =>
-      `${node} ${pod} ${address} ${zone}`.toLowerCase().includes(wanted),
-    );
+  const matching = findSpeakers(port, { search }).toSorted(
+    (a, b) => Number(a.answers) - Number(b.answers) || Number(!a.networkFault) - Number(!b.networkFault),
+  );
   const speakers = pageOf(matching, { page, pageSize: pageSizeDefault });
   const query = { search, page: speakers.page };
   const props = { speakers, membership: port.membership?.(), query };
   return showList(c, "speakers", listPath("/speakers", query), <SpeakersRegion {...props} />, {
-    apiPath: "/api/v1/speakers",
+    apiPath: `/api/v1${listPath("/speakers", { search })}`,
   });
 });
 

@@ -57,9 +57,9 @@ overviewPages.get("/search", async (c) => {
   const { port } = c.var;
   const { q: text } = parseQuery(searchSchema, c.req.query());
   const found = find(text, port);
-  const [first] = found;
-  // A full name or address with Enter leads straight to its page.
-  if (!isFragment(c) && first?.isExact) return c.redirect(first.href, 303);
+  const [first, second] = found;
+  // A full name or address with Enter leads straight to its page, unless several objects have it.
+  if (!isFragment(c) && first?.isExact && !second?.isExact) return c.redirect(first.href, 303);
   const all = text === "" ? found : [...found, inHistory(text)];
   const props = { found: all, text };
   return show(c, <SearchPage {...props} />, {

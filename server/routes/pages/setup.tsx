@@ -3,13 +3,16 @@
 import { Hono } from "hono";
 import * as v from "valibot";
 import { RateLimit } from "#core/rate/mod.ts";
-import { normalized } from "#core/setup/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import { isSameOutcome } from "#core/report/mod.ts";
+import { normalized, type SetupRequest } from "#core/setup/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { RangeCheck, SetupPort } from "../../ports.ts";
 import { keepOpen } from "../../serve.ts";
-import { peerPath, setupPath } from "../../views/paths.ts";
+import { peerPath, setupTestPath } from "../../views/paths.ts";
 import { t } from "../../views/reader.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
+import { SetupPreviewPage } from "../../views/setup/preview.tsx";
 import { RangeResult } from "../../views/setup/range_hint.tsx";
 import { RouterTexts, TestPage } from "../../views/setup/test_result.tsx";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "../context.ts";
@@ -19,54 +22,97 @@ import { render, show, showMessage, showRegion } from "../show.tsx";
 const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
 const protocol = v.fallback(v.picklist(["layer2", "bgp"]), "layer2");
 const form = v.object({
-  ...{ protocol, pool: text, addresses: text, peerAddress: text, peerASN: text, myASN: text },
-  /** The addresses about which the user has been warned. */
-  warned: text,
+  protocol,
+  pool: text,
+  addresses: text,
+  peerAddress: text,
+  peerASN: text,
+  myASN: text,
 });
 
 /** From the range for private use (RFC 6996). */
 const suggestedPeer = { peerAddress: "", myASN: "64512", peerASN: "64513" };
 
-/** From an empty cluster to a tested address in one step. */
+/** From an empty cluster to a tested address: a form, its preview, and the test. */
 export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   const tests = new RateLimit<WallMs>({ capacity: 20, refillMs: 5_000, keysMax: 1_000 });
   const checks = new RateLimit<WallMs>({ capacity: 10, refillMs: 3_000, keysMax: 1_000 });
 
-  app.get("/setup", async (c) => {
-    const chosen = v.parse(protocol, c.req.query("protocol"));
-    const mayCreate = await setup.mayCreate(tokenOf(c));
-    const isLayer2 = chosen === "layer2";
-    const suggestion = await setup.suggest({ mayAsk: mayCreate && isLayer2 });
-    const addresses = isLayer2 ? (suggestion.range ?? "") : "";
-    const request = {
-      protocol: chosen,
-      pool: suggestion.pool,
-      addresses,
-      ...suggestedPeer,
-      ...suggestion.peer,
-    };
-    const check = suggestion.range === undefined ? undefined : { used: [], checkedBy: suggestion.checkedBy };
-    return await showForm(c, { request, suggestion, check, mayCreate }, 200);
+  app.get("/setup", (c) => showForm(c, v.parse(protocol, c.req.query("protocol"))));
+
+  /** The form again: for the other protocol, in another language, or after its preview was cancelled. */
+  app.post("/setup/draft", async (c) => {
+    const body = await c.req.parseBody();
+    const read = v.safeParse(form, body);
+    if (!read.success) return await refuse(c, 422, t("refused.form"));
+    if (body.again !== undefined) return await previewOrCreate(c, read.output, undefined);
+    return await showForm(c, v.parse(protocol, body.choice ?? body.protocol), read.output);
   });
 
   app.post("/setup", async (c) => {
-    const read = v.safeParse(form, await c.req.parseBody());
+    const body = await c.req.parseBody();
+    const read = v.safeParse(form, body);
     if (!read.success) return await refuse(c, 422, t("refused.form"));
-    const request = normalized(read.output);
+    return await previewOrCreate(c, read.output, body.outcome);
+  });
+
+  app.get("/setup/draft", (c) => c.redirect("/setup", 303));
+
+  /** What the user has typed stays. The addresses that were suggested for layer 2 are of no use for BGP. */
+  async function showForm(
+    c: PageContext,
+    chosen: SetupRequest["protocol"],
+    typed?: SetupRequest,
+    refused?: Pick<SetupProps, "plan" | "failure">,
+  ): Promise<Response> {
+    const mayCreate = refused !== undefined || (await setup.mayCreate(tokenOf(c)));
+    const wasLayer2 = chosen === "layer2" || typed?.protocol === "layer2";
+    const suggestion = await setup.suggest({ mayAsk: mayCreate && wasLayer2 && !refused });
+    const suggestedFor = (protocol: SetupRequest["protocol"]): SetupRequest => ({
+      ...{ protocol, pool: suggestion.pool, ...suggestedPeer, ...suggestion.peer },
+      addresses: protocol === "layer2" ? (suggestion.range ?? "") : "",
+    });
+    const suggested = suggestedFor(chosen);
+    const hasOwnAddresses =
+      typed && (typed.protocol === chosen || typed.addresses !== suggestedFor(typed.protocol).addresses);
+    const request = {
+      ...(typed ?? suggested),
+      protocol: chosen,
+      addresses: (hasOwnAddresses ? typed : suggested).addresses,
+    };
+    const isChecked = request.addresses === suggestion.range && !refused;
+    const check = isChecked ? { used: [], checkedBy: suggestion.checkedBy } : undefined;
+    const props = { request, suggestion, check, mayCreate, isUnsaved: !Bun.deepEquals(request, suggested) };
+    const view = { title: t("setup.title"), section: "setup", hasInput: true } as const;
+    return await show(c, <SetupPage {...props} {...refused} />, { ...view, status: refused && 422 });
+  }
+
+  /** `confirmed` is the outcome of the preview that the user has seen. */
+  async function previewOrCreate(c: PageContext, typed: SetupRequest, confirmed: unknown): Promise<Response> {
+    const request = normalized(typed);
     const plan = setup.plan(request);
-    const shown = { request, plan, suggestion: await setup.suggest({ mayAsk: false }), mayCreate: true };
-    if (plan.issues.length > 0 || plan.taken.length > 0) return await showForm(c, shown, 422);
+    if (plan.issues.length > 0 || plan.taken.length > 0)
+      return await showForm(c, typed.protocol, typed, { plan });
+    // An earlier attempt has created everything, and its answer was lost.
+    if (confirmed !== undefined && plan.objects.length === 0) return await runTest(c, request.pool);
     keepOpen(c);
-    if (read.output.warned !== request.addresses) {
-      const isNewAtLayer2 = request.protocol === "layer2" && plan.objects.length > 0;
-      const check = isNewAtLayer2 ? await checkTyped(c, request.addresses) : undefined;
-      if (plan.warnings.length > 0 || check?.used.length) return await showForm(c, { ...shown, check }, 422);
+    const preview = await setup.preview(tokenOf(c), plan.objects);
+    if ("refusal" in preview) return await showForm(c, typed.protocol, typed, { failure: preview });
+    if (typeof confirmed !== "string" || !isSameOutcome(confirmed, preview.outcome)) {
+      const { used = [] } = request.protocol === "layer2" ? await checkTyped(c, request.addresses) : {};
+      const inUse = used.length > 0 ? [reason("setup.addresses-used", { used: used.join(", ") })] : [];
+      const props = {
+        typed,
+        preview,
+        warnings: [...inUse, ...plan.warnings],
+        isOutdated: confirmed !== undefined,
+      };
+      return await show(c, <SetupPreviewPage {...props} />, { title: t("setup.create"), section: "setup" });
     }
     const failure = await setup.create(tokenOf(c), userOf(c), plan.objects);
-    if (failure) return await showForm(c, { ...shown, failure }, 422);
-    return await runTest(c, request.pool);
-  });
+    return await (failure ? showForm(c, typed.protocol, typed, { failure }) : runTest(c, request.pool));
+  }
 
   app.post("/setup/check", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
@@ -95,7 +141,7 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     if (seconds > 0) return await refuse(c, 429, t("probe.limited", { seconds }));
     keepOpen(c);
     await setup.test(tokenOf(c), pool);
-    return c.redirect(`/setup/test?pool=${encodeURIComponent(pool)}`, 303);
+    return c.redirect(setupTestPath(pool), 303);
   }
 
   app.get("/setup/test", async (c) => {
@@ -124,17 +170,6 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     return showRegion(c, <RouterTexts side={side} />, { title, section: "bgp", crumbs });
   });
   return app;
-}
-
-async function showForm(c: PageContext, props: SetupProps, status: 200 | 422): Promise<Response> {
-  // Back and a change of the language must lead to the same variant of the form.
-  if (c.req.method === "POST") c.header("HX-Replace-Url", setupPath(props.request.protocol));
-  return await show(c, <SetupPage {...props} />, {
-    title: t("setup.title"),
-    section: "setup",
-    status,
-    hasInput: true,
-  });
 }
 
 async function refuse(c: PageContext, status: 403 | 404 | 422 | 429, sentence: string): Promise<Response> {

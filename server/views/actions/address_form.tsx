@@ -11,10 +11,11 @@ import {
   targetOfRequest,
 } from "../../routes/address_request.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
+import { postTo } from "../hx.ts";
 import { Crumb, Heading, Section } from "../parts/blocks.tsx";
 import { objectPath } from "../paths.ts";
 import { exists, may, now, t, words } from "../reader.ts";
-import { ChangeButton, HiddenFields } from "./change_button.tsx";
+import { ChangeButton, DiscardLink, HiddenFields, ShowAgain } from "./change_button.tsx";
 import { FieldError, RefusalNote } from "./refusal.tsx";
 
 interface FormProps<Request> {
@@ -22,12 +23,13 @@ interface FormProps<Request> {
   /** The pools or nodes to which the Service can move. */
   choices: readonly string[];
   refusal?: ShownRefusal;
+  children?: Child;
 }
 
 const fieldIds = { move: "move-pool", pin: "pin-address", prefer: "move-node" } as const;
 
 /** Moves a Service to a pool or a node, or pins its address. */
-function ServiceForm({ request, choices, refusal }: FormProps<ServiceRequest>) {
+function ServiceForm({ request, choices, refusal, children }: FormProps<ServiceRequest>) {
   const { faults = [] } = refusal ?? {};
   const { value, ...hidden } = request;
   const id = fieldIds[request.action];
@@ -37,7 +39,7 @@ function ServiceForm({ request, choices, refusal }: FormProps<ServiceRequest>) {
     ...(faults.length > 0 && { "aria-invalid": "true", "aria-describedby": `${id}-error` }),
   };
   return (
-    <form id={`${id}-form`} class="actions" method="post" action="/preview">
+    <form id={`${id}-form`} class="actions" {...postTo("/preview")}>
       <HiddenFields fields={hidden} />
       <label for={id}>{t(`actions.${request.action}`)}</label>
       {request.action !== "pin" ? (
@@ -51,6 +53,7 @@ function ServiceForm({ request, choices, refusal }: FormProps<ServiceRequest>) {
       )}
       <button type="submit">{t("editor.preview")}</button>
       <FieldError id={id} sentences={faults.map(({ why }) => words.reason(why))} />
+      {children}
     </form>
   );
 }
@@ -59,6 +62,7 @@ function ServiceForm({ request, choices, refusal }: FormProps<ServiceRequest>) {
 export function AddressFormPage({ request, choices, refusal }: FormProps<AddressRequest>) {
   const target = targetOfRequest(request);
   const { faults } = refusal ?? {};
+  const again = <ShowAgain path="/preview" name="cancel" isUnsaved />;
   return (
     <>
       <Crumb href={objectPath(target)} label={<bdi>{target.name}</bdi>} />
@@ -67,13 +71,17 @@ export function AddressFormPage({ request, choices, refusal }: FormProps<Address
         {refusal && !faults ? <RefusalNote refusal={refusal} fieldAt={() => undefined} /> : null}
         <div role={faults && "alert"}>
           {"pool" in request ? (
-            <ReserveForm {...request} faults={faults} />
+            <ReserveForm {...request} faults={faults}>
+              {again}
+            </ReserveForm>
           ) : (
-            <ServiceForm request={request} choices={choices} refusal={refusal} />
+            <ServiceForm request={request} choices={choices} refusal={refusal}>
+              {again}
+            </ServiceForm>
           )}
         </div>
         <p>
-          <a href={objectPath(target)}>{t("editor.discard")}</a>
+          <DiscardLink href={objectPath(target)} />
         </p>
       </div>
     </>
@@ -86,10 +94,11 @@ interface ReserveFormProps {
   address: string;
   service?: string;
   faults?: readonly FieldNote[];
+  children?: Child;
 }
 
 /** Reserves an address for a Service that does not exist yet. */
-export function ReserveForm({ pool, address, service, faults = [] }: ReserveFormProps) {
+export function ReserveForm({ pool, address, service, faults = [], children }: ReserveFormProps) {
   if (!may("patch", { kind: "IPAddressPool", name: pool })) return null;
   const errors = Map.groupBy(faults, ({ path }) => (path === "service" ? "reserve-for" : "reserve-address"));
   const input = (id: "reserve-for" | "reserve-address"): Record<string, string | boolean> => ({
@@ -97,7 +106,7 @@ export function ReserveForm({ pool, address, service, faults = [] }: ReserveForm
     ...(errors.has(id) && { "aria-invalid": "true", "aria-describedby": `${id}-error` }),
   });
   return (
-    <form id="reserve-form" class="actions" method="post" action="/reserve">
+    <form id="reserve-form" class="actions" {...postTo("/reserve")}>
       <input type="hidden" name="pool" value={pool} />
       <label for="reserve-address">{t("actions.reserveAddress")}</label>
       <input {...input("reserve-address")} name="address" value={address} size={24} />
@@ -107,6 +116,7 @@ export function ReserveForm({ pool, address, service, faults = [] }: ReserveForm
       {Array.from(errors, ([id, notes]) => (
         <FieldError id={id} sentences={notes.map(({ why }) => words.reason(why))} />
       ))}
+      {children}
     </form>
   );
 }
@@ -126,7 +136,7 @@ export function EndReservation({
     );
   if (!may("patch", { kind: "IPAddressPool", name: pool })) return null;
   return (
-    <form class="inline" method="post" action="/reserve">
+    <form class="inline" {...postTo("/reserve")}>
       <HiddenFields fields={{ pool, endReservationOf: about }} />
       <button type="submit" aria-label={`${label}: ${about}`}>
         {label}

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Change, ObjectName } from "../../ports.ts";
-import { may } from "../reader.ts";
+import { postTo } from "../hx.ts";
+import { may, t } from "../reader.ts";
 
 interface ChangeButtonProps {
   change: Change;
@@ -10,6 +12,8 @@ interface ChangeButtonProps {
   /** Distinguishes buttons with the same label for screen readers. */
   about?: string;
   isDangerous?: boolean;
+  /** The preview's title then says so. */
+  isUndo?: boolean;
 }
 
 /** Whether the user may make the change. Only a component can ask. */
@@ -19,11 +23,11 @@ export function mayChange(change: Change, created?: ObjectName): boolean {
 }
 
 /** Leads to the preview of one change. Users who may not make it see nothing. */
-export function ChangeButton({ change, target, label, about, isDangerous }: ChangeButtonProps) {
+export function ChangeButton({ change, target, label, about, isDangerous, isUndo }: ChangeButtonProps) {
   if (!mayChange(change, target)) return null;
   return (
-    <form class="inline" method="post" action="/preview">
-      <HiddenFields fields={{ change: JSON.stringify(change) }} />
+    <form class="inline" {...postTo("/preview")}>
+      <HiddenFields fields={{ change: JSON.stringify(change), undo: isUndo ? "true" : undefined }} />
       <button
         type="submit"
         class={isDangerous ? "quiet danger" : undefined}
@@ -51,10 +55,27 @@ export function RequestId() {
   return <input type="hidden" name="request" value={crypto.randomUUID()} />;
 }
 
+interface ShowAgainProps {
+  path: string;
+  name?: string;
+  /** The form repeats input that is not stored, so the browser asks before the user leaves. */
+  isUnsaved: boolean;
+}
+
 /** A hidden button that asks for this page again and writes nothing. The language switch presses it. */
-export function ShowAgain({ path, name }: { path: string; name?: string }) {
-  return <button type="submit" hidden data-again formaction={path} formnovalidate name={name} value="true" />;
+export function ShowAgain({ path, name, isUnsaved }: ShowAgainProps) {
+  const marks = { "data-again": "", "data-unsaved": isUnsaved ? "" : undefined };
+  return <button type="submit" hidden {...marks} formaction={path} formnovalidate name={name} value="true" />;
 }
 
 /** For a form whose answer may take longer than that of a page. */
 export const slowForm = { "hx-config": "timeout:120s" } as const;
+
+/** Leaves a form without the browser's question about its input. */
+export function DiscardLink({ href }: { href: string }) {
+  return (
+    <a id="discard" href={href}>
+      {t("editor.discard")}
+    </a>
+  );
+}

@@ -16,7 +16,7 @@ export function Diff({ lines, isOpen }: { lines: Preview["lines"]; isOpen: boole
   const leftOut = near.slice(shownLinesMax).map(([, { is }]) => is);
   const count = (wanted: string): number => leftOut.filter((is) => is === wanted).length;
   return (
-    <details open={isOpen} data-open={isOpen ? "" : undefined}>
+    <details open={isOpen}>
       <summary>{t("preview.diff")}</summary>
       <pre class="diff">
         {near.slice(0, shownLinesMax).map(([index, line], place) => (

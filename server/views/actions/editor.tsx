@@ -2,14 +2,22 @@
 
 import type { Child } from "hono/jsx";
 import type { Owner } from "#core/report/mod.ts";
-import { fieldName, type TextFields } from "../../editor/edit_text.ts";
-import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../editor/fields.ts";
+import { type FormValues, fieldName, type TextFields } from "../../editor/edit_text.ts";
+import {
+  type EditorKind,
+  type EditorView,
+  type Field,
+  fieldAt,
+  fields,
+  nameField,
+} from "../../editor/fields.ts";
 import type { ObjectName } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
+import { postTo } from "../hx.ts";
 import { Code, Crumb, Heading } from "../parts/blocks.tsx";
 import { objectPath } from "../paths.ts";
 import { may, t, words } from "../reader.ts";
-import { HiddenFields } from "./change_button.tsx";
+import { DiscardLink, HiddenFields, ShowAgain } from "./change_button.tsx";
 import { FieldRow, fieldId, fieldLabel } from "./field_row.tsx";
 import { OwnerNote } from "./preview.tsx";
 import { type FieldAt, RefusalNote } from "./refusal.tsx";
@@ -20,6 +28,10 @@ export interface EditorProps {
   name?: string;
   text: string;
   parsed: TextFields;
+  /** What the user has asked to see. A text that cannot be read has no fields, and is shown as it is. */
+  view: EditorView;
+  /** The text differs from the stored object, or from what a new one starts with. */
+  isUnsaved: boolean;
   /** The version of the object that the text is based on. */
   opened?: string;
   owner?: Owner;
@@ -27,7 +39,7 @@ export interface EditorProps {
   objects: readonly ObjectName[];
   /** Why the last attempt was refused. */
   refusal?: ShownRefusal;
-  /** Shown below the usual fields. */
+  /** Shown below the usual fields, or below the text. */
   children?: Child;
 }
 
@@ -57,48 +69,59 @@ export function EditorPage(props: EditorProps) {
   );
 }
 
-/** Fields and text of one object side by side; each follows edits in the other. A Service goes to the playground. */
+/** The playground's result follows each edit. */
+const triedAtEachEdit = {
+  "hx-post": "/playground",
+  "hx-trigger": "change",
+  "hx-target": "#playground",
+  "hx-swap": "outerMorph",
+  "hx-sync": "this:replace",
+} as const;
+
+/** Shows either the fields or the text of one object. The server converts one into the other when the user switches. */
 export function Editor(props: EditorProps) {
-  const { kind, name, opened, refusal } = props;
-  // A text that cannot be read has no fields.
-  const all = refusal && "values" in props.parsed ? fieldsOf(props) : [];
+  const { kind, name, opened, text, parsed, view, refusal } = props;
+  const values = view === "fields" && "values" in parsed ? parsed.values : undefined;
+  const [source, other] = values ? (["fields", "text"] as const) : (["text", "fields"] as const);
   const shownAt: FieldAt = (path) => {
+    const all = values ? fieldsOf(props) : [];
     const field = fieldAt(all, path);
     return field && { id: fieldId(field), label: fieldLabel(field), place: all.indexOf(field) };
   };
+  const isTried = kind === "Service";
+  const draftPath = isTried ? "/playground" : "/draft";
   return (
-    <form id="editor" class="editor" method="post" action={kind === "Service" ? "/playground" : "/preview"}>
-      <HiddenFields fields={{ kind, name, opened }} />
+    <form id="editor" class="editor" {...postTo(isTried ? "/playground" : "/preview")}>
+      <HiddenFields fields={{ kind, name, opened, source, text: values && text }} />
       {refusal === undefined ? null : <RefusalNote refusal={refusal} fieldAt={shownAt} />}
-      <EditorFields {...props} />
-      <EditorText {...props} />
+      <div id="editor-input" {...(isTried && triedAtEachEdit)}>
+        {values ? <EditorFields {...props} values={values} /> : <EditorText {...props} />}
+      </div>
+      <div id="editor-buttons" class="toolbar">
+        <button type="submit" class="primary">
+          {t(isTried ? "playground.do" : "editor.preview")}
+        </button>
+        <button type="submit" formaction={draftPath} name="view" value={other}>
+          {t(`editor.show.${other}`)}
+        </button>
+        <DiscardLink href={discardPath(props)} />
+        <ShowAgain path={draftPath} isUnsaved={props.isUnsaved} />
+      </div>
     </form>
   );
+}
+
+function discardPath({ kind, name }: EditorProps): string {
+  if (kind === "Service") return "/services";
+  return name === undefined ? "/configuration" : objectPath({ kind, name });
 }
 
 function fieldsOf({ kind, name }: EditorProps): readonly Field[] {
   return name === undefined ? [nameField, ...fields[kind]] : fields[kind];
 }
 
-/** An edit replaces only the other half, so nothing moves under the pointer. The playground also has a result. */
-function syncOf(kind: EditorKind, source: "fields" | "text"): Record<string, string> {
-  const other = source === "fields" ? "#editor-text" : "#editor-fields";
-  return {
-    id: `editor-${source}`,
-    "data-source": source,
-    "hx-post": kind === "Service" ? "/playground" : "/draft",
-    "hx-vals": JSON.stringify({ source }),
-    "hx-trigger": "change",
-    "hx-target": kind === "Service" ? "#playground" : other,
-    "hx-swap": "outerMorph",
-    "hx-sync": "#editor:replace",
-    "hx-push-url": "false",
-  };
-}
-
-export function EditorFields(props: EditorProps) {
-  const { kind, name, parsed, objects, refusal, children } = props;
-  const values = "values" in parsed ? parsed.values : {};
+function EditorFields(props: EditorProps & { values: FormValues }) {
+  const { values, objects, refusal, children } = props;
   const all = fieldsOf(props);
   const errorsOf = (field: Field): string[] => [
     ...(refusal?.faults ?? [])
@@ -118,58 +141,41 @@ export function EditorFields(props: EditorProps) {
     false;
   const isOpen = folded.some((field) => isSet(field) || errorsOf(field).length > 0);
   return (
-    <section aria-labelledby="fields-title" {...syncOf(kind, "fields")}>
-      <h2 id="fields-title">{t("editor.fields")}</h2>
-      {"fault" in parsed ? (
-        <p class="error">
-          {t("editor.unreadable", {
-            fault: typeof parsed.fault === "object" ? words.reason(parsed.fault) : parsed.fault,
-          })}
-        </p>
-      ) : (
-        <>
-          {all.filter(({ isUsual }) => isUsual).map(row)}
-          {children}
-          {folded.length === 0 ? null : (
-            <details id="more-settings" open={isOpen} data-open={isOpen ? "" : undefined}>
-              <summary>{t("editor.more")}</summary>
-              <div>{folded.map(row)}</div>
-            </details>
-          )}
-        </>
+    <>
+      {all.filter(({ isUsual }) => isUsual).map(row)}
+      {children}
+      {folded.length === 0 ? null : (
+        <details id="more-settings" open={isOpen}>
+          <summary>{t("editor.more")}</summary>
+          <div>{folded.map(row)}</div>
+        </details>
       )}
-      <div id="editor-buttons" class="toolbar">
-        <button type="submit" name="source" value="fields" class="primary">
-          {t(kind === "Service" ? "playground.do" : "editor.preview")}
-        </button>
-        {kind === "Service" ? null : (
-          <a href={name === undefined ? "/configuration" : objectPath({ kind, name })}>
-            {t("editor.discard")}
-          </a>
-        )}
-      </div>
-    </section>
+    </>
   );
 }
 
-export function EditorText({ kind, text, parsed }: EditorProps) {
+function EditorText({ text, parsed, refusal, children }: EditorProps) {
+  const fault = "fault" in parsed ? parsed.fault : undefined;
   return (
-    <section aria-labelledby="text-title" {...syncOf(kind, "text")}>
-      <h2 id="text-title">
+    <>
+      <div id="object-text-row" class="field">
         <label for="object-text">YAML</label>
-      </h2>
-      <textarea
-        id="object-text"
-        name="text"
-        rows={Math.min(40, Math.max(16, text.split("\n", 40).length + 2))}
-        spellcheck={false}
-        aria-invalid={"fault" in parsed ? "true" : undefined}
-      >
-        {text}
-      </textarea>
-      <button type="submit" name="source" value="text">
-        {t(kind === "Service" ? "playground.doText" : "editor.previewText")}
-      </button>
-    </section>
+        <textarea
+          id="object-text"
+          name="text"
+          rows={Math.min(40, Math.max(16, text.split("\n", 40).length + 2))}
+          spellcheck={false}
+          aria-invalid={fault === undefined ? undefined : "true"}
+        >
+          {text}
+        </textarea>
+        {fault === undefined || refusal ? null : (
+          <p class="error" role="alert">
+            {t("editor.unreadable", { fault: typeof fault === "object" ? words.reason(fault) : fault })}
+          </p>
+        )}
+      </div>
+      {children}
+    </>
   );
 }

@@ -3,7 +3,7 @@
 import type { Child } from "hono/jsx";
 import { compareNames } from "#core/cluster/mod.ts";
 import { type FormValues, fieldName } from "../../editor/edit_text.ts";
-import type { Field } from "../../editor/fields.ts";
+import type { Field, FieldType } from "../../editor/fields.ts";
 import type { ObjectName } from "../../ports.ts";
 import { t, words } from "../reader.ts";
 import { FieldError } from "./refusal.tsx";
@@ -15,6 +15,8 @@ interface FieldProps {
   objects: readonly ObjectName[];
   errors: readonly string[];
 }
+
+const typesOfSeveralLines: ReadonlySet<FieldType> = new Set(["lines", "ranges", "pairs", "block"]);
 
 export function fieldId({ path }: Field): string {
   return `field-${path.join("-").replace(/[^\w-]/g, "-")}`;
@@ -73,7 +75,7 @@ export function FieldRow({ field, values, objects, errors }: FieldProps) {
   return (
     <div id={`${id}-row`} class="field">
       <label for={id}>{label}</label>
-      {type === "lines" || type === "pairs" || type === "block" ? (
+      {typesOfSeveralLines.has(type) ? (
         <textarea {...typed} rows={Math.min(12, text.split("\n", 12).length + 1)}>
           {text}
         </textarea>

@@ -1,8 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { TriedRoute, TriedService } from "#core/report/mod.ts";
-import type { TextFields } from "../../editor/edit_text.ts";
-import type { ObjectName, Refusal } from "../../ports.ts";
+import type { Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { Crumb, Fact, Heading } from "../parts/blocks.tsx";
@@ -12,17 +11,15 @@ import { column, ListTable } from "../parts/table.tsx";
 import { PathView } from "../path_view.tsx";
 import { poolPath } from "../paths.ts";
 import { may, t, words } from "../reader.ts";
-import { Editor } from "./editor.tsx";
+import { Editor, type EditorProps } from "./editor.tsx";
 
-export interface PlaygroundProps {
-  text: string;
-  parsed: TextFields;
+export interface PlaygroundProps
+  extends Pick<EditorProps, "text" | "parsed" | "view" | "isUnsaved" | "objects"> {
   /** Names of nodes as typed. */
   podNodes: readonly string[];
   /** Undefined: the text is invalid, and `refusal` has the reason. */
   tried: TriedService | undefined;
   refusal?: Refusal;
-  objects: readonly ObjectName[];
 }
 
 export function PlaygroundPage(props: PlaygroundProps) {
@@ -37,11 +34,11 @@ export function PlaygroundPage(props: PlaygroundProps) {
 }
 
 /** A Service that is not created, and beside it the result it would have, updated with each edit. */
-export function Playground({ text, parsed, podNodes, tried, refusal, objects }: PlaygroundProps) {
+export function Playground({ podNodes, tried, ...edited }: PlaygroundProps) {
   return (
     <div id="playground" class="stack">
       <Outcome tried={tried} />
-      <Editor kind="Service" text={text} parsed={parsed} objects={objects} refusal={refusal}>
+      <Editor kind="Service" {...edited}>
         <div class="field">
           <label for="pod-nodes">{t("playground.podNodes")}</label>
           <input
@@ -116,10 +113,10 @@ function Outcome({ tried }: Pick<PlaygroundProps, "tried">) {
  */
 function CreateButton({ namespace, name }: { namespace: string; name: string }) {
   if (!may("create", { kind: "Service", namespace, name })) return null;
-  const ofEditor = { type: "submit", form: "editor", name: "source", value: "text" } as const;
+  const ofEditor = { type: "submit", form: "editor" } as const;
   return (
     <>
-      <button {...ofEditor} value="fields" hidden />
+      <button {...ofEditor} hidden />
       <button {...ofEditor} id="create-service" formaction="/preview">
         {t("playground.create")}
       </button>

@@ -4,10 +4,11 @@ import type { Child } from "hono/jsx";
 import { type Layer2Move, type Owner, serviceEffects } from "#core/report/mod.ts";
 import { effectNotes } from "../../effect_text.ts";
 import type { Preview } from "../../ports.ts";
+import { postTo } from "../hx.ts";
 import { Heading, MarkLine } from "../parts/blocks.tsx";
 import { Mark } from "../parts/inline.tsx";
 import { t, words } from "../reader.ts";
-import { HiddenFields, RequestId, ShowAgain } from "./change_button.tsx";
+import { HiddenFields, RequestId, ShowAgain, slowForm } from "./change_button.tsx";
 import { EffectNote, FateCounts, rowsMax, ServiceTable } from "./effects.tsx";
 
 interface PreviewProps extends Pick<Preview, "effects" | "isIneffective"> {
@@ -22,7 +23,7 @@ interface PreviewProps extends Pick<Preview, "effects" | "isIneffective"> {
   /** Why the change must be made elsewhere. It replaces the button. */
   obstacle?: Child;
   /** `path` writes the fields, and `previewPath` shows this page again. */
-  form: { path: string; previewPath: string; fields: Record<string, string> };
+  form: { path: string; previewPath: string; fields: Record<string, string>; isSlow?: true };
   /** Where Cancel leads. Without it, Cancel restores the form that led here. */
   back?: string;
   /** The change itself, as YAML or as a command. */
@@ -46,6 +47,7 @@ export function PreviewPage(props: PreviewProps) {
   const services = serviceEffects(effects, moves);
   const notes = effectNotes({ effects, warnings }, services, words);
   const { more, isPartial } = effects;
+  const isUncertain = effects.unknown.length > 0;
   const isHarmful = props.isDeletion || isIneffective || effects.unreachable.length > 0;
   const unlisted = more + Math.max(0, services.length - rowsMax);
   return (
@@ -62,14 +64,19 @@ export function PreviewPage(props: PreviewProps) {
           {isIneffective ? <Mark tone="critical" word={t("preview.ineffective")} /> : null}
           <FateCounts services={services} />
           {isPartial ? <Mark tone="warning" word={t("effects.partial")} /> : null}
-          {services.length > 0 || isPartial || isIneffective ? null : (
+          {isUncertain ? <Mark tone="warning" word={t("effects.uncertain")} /> : null}
+          {services.length > 0 || isPartial || isIneffective || isUncertain ? null : (
             <Mark
               tone={notes.length > 0 ? "idle" : "good"}
               word={t(isUnchanged ? "preview.same" : "effects.noService")}
             />
           )}
         </p>
-        <form class="toolbar" method="post" action={obstacle ? form.previewPath : form.path}>
+        <form
+          class="toolbar"
+          {...postTo(obstacle ? form.previewPath : form.path)}
+          {...(form.isSlow && slowForm)}
+        >
           <HiddenFields fields={form.fields} />
           <RequestId />
           {obstacle || isUnchanged ? null : (
@@ -78,15 +85,15 @@ export function PreviewPage(props: PreviewProps) {
             </button>
           )}
           {back === undefined ? (
-            <button type="submit" formaction={form.previewPath} name="cancel" value="true">
+            <button id="cancel" type="submit" formaction={form.previewPath} name="cancel" value="true">
               {t("preview.cancel")}
             </button>
           ) : (
-            <a class="button" href={back}>
+            <a id="cancel" class="button" href={back}>
               {t("preview.cancel")}
             </a>
           )}
-          <ShowAgain path={form.previewPath} name="again" />
+          <ShowAgain path={form.previewPath} name="again" isUnsaved={back === undefined && !isUnchanged} />
         </form>
         {notes.length > 0 ? <dl class="effect-notes">{notes.map(EffectNote)}</dl> : null}
       </div>

@@ -4,7 +4,7 @@ import type { Child } from "hono/jsx";
 import { foreignText } from "../../i18n/foreign_text.ts";
 import type { Change, FieldNote } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { plainLink, Quoted } from "../parts/inline.tsx";
+import { Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";
@@ -35,7 +35,9 @@ export function RefusalNote({ refusal, fieldAt }: RefusalProps) {
       {faults.length + conflicts.length > 0 ? (
         <ul>
           {Array.from(fields, ([id, label]) => (
-            <li>{plainLink(`#${id}`, label)}</li>
+            <li>
+              <a href={`#${id}`}>{label}</a>
+            </li>
           ))}
           {faults
             .filter(({ path }) => !fieldAt?.(path))

@@ -67,6 +67,7 @@ function UndoButton({ row, edit }: EditProps) {
     <div class="actions">
       <ChangeButton
         change={undo}
+        isUndo
         label={t("history.undo")}
         about={`${edit.object.kind} ${edit.object.name}`}
       />

@@ -99,12 +99,3 @@ export function Clock({ at }: { at: Instant }) {
     </time>
   );
 }
-
-/** To something that is no page of the console, so htmx must leave it to the browser. */
-export function plainLink(href: string, label: string): Child {
-  return (
-    <a href={href} hx-boost="false">
-      {label}
-    </a>
-  );
-}

@@ -13,9 +13,5 @@ function linked(mention: string): Child {
   const link = linkOfMention(mention);
   if (!link) return mention;
   // Without htmx, the browser scrolls to the section by itself.
-  return (
-    <a href={link.href} hx-boost="false">
-      {link.title}
-    </a>
-  );
+  return <a href={link.href}>{link.title}</a>;
 }

@@ -40,8 +40,8 @@ test.each([
 
 test("a path of the manual becomes a link with the title of its section or page", () => {
   expect(html("Run two Pods (docs/forecast.md#add-a-second-pod). See docs/ko/forecast.md를")).toBe(
-    'Run two Pods (<a href="/manual/forecast.md#add-a-second-pod" hx-boost="false">Add a second Pod</a>). ' +
-      'See <a href="/manual/ko/forecast.md" hx-boost="false">장애 예측</a>를',
+    'Run two Pods (<a href="/manual/forecast.md#add-a-second-pod">Add a second Pod</a>). ' +
+      'See <a href="/manual/ko/forecast.md">장애 예측</a>를',
   );
 });
 

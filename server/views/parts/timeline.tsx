@@ -202,10 +202,11 @@ function Cause({ row: { why, text, user, manager } }: { row: HistoryRow }) {
     <>
       <p>
         {why && <Sentence text={words.headline(why)} />}
-        {text === undefined ? null : <Quoted text={text} />}
+        {text === undefined || why ? null : <Quoted text={text} />}
         <Prose text={author.filter(Boolean).join(" ")} />
       </p>
       <Folded details={why ? words.details(why) : []} />
+      {why && text !== undefined && <Folded details={[<Quoted text={text} />]} title={t("bgp.ownWords")} />}
     </>
   );
 }
@@ -221,12 +222,13 @@ function Outages({ row: { outages } }: { row: HistoryRow }) {
             <Clock at={at} /> <Mark tone="warning" word={t(`history.kind.${kind}`)} />{" "}
             {t(kind === "session-down" ? "history.sessions" : "history.services", { count })}{" "}
             <SubjectLinks subjects={subjects} />
-            {why === undefined ? null : (
+            {why === undefined ? (
+              <QuotedLine text={text} />
+            ) : (
               <p>
                 <Sentence text={words.cause(why)} />
               </p>
             )}
-            <QuotedLine text={text} />
           </li>
         ))}
       </ul>

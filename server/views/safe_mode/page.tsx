@@ -6,7 +6,7 @@ import { safeModeName } from "#core/cluster/mod.ts";
 import type { SafeModeSummary } from "#core/report/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import { HiddenFields } from "../actions/change_button.tsx";
-import { region } from "../hx.ts";
+import { postTo, region } from "../hx.ts";
 import { Code, Lines, MarkLine, Section } from "../parts/blocks.tsx";
 import { Mark, SpeakerLink } from "../parts/inline.tsx";
 import { column, ListTable } from "../parts/table.tsx";
@@ -35,7 +35,7 @@ function PreviewButton({ isOn }: { isOn: boolean }): JSX.Element {
   if (!may(isOn ? "patch" : "delete", { kind: "ConfigMap", name: safeModeName }))
     return <p>{t("safeMode.forbidden", { name: safeModeName, namespace: ownNamespace() })}</p>;
   return (
-    <form method="post" action={safeModePath}>
+    <form {...postTo(safeModePath)}>
       <HiddenFields fields={{ isOn: String(isOn) }} />
       <button type="submit" class="primary">
         {t(isOn ? "safeMode.enter" : "safeMode.leave")}

@@ -3,16 +3,19 @@
 import type { Child } from "hono/jsx";
 import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
 import type { RangeCheck, SetupFailure, Suggestion } from "../../ports.ts";
-import { RequestId, slowForm } from "../actions/change_button.tsx";
+import { HiddenFields, ShowAgain, slowForm } from "../actions/change_button.tsx";
 import { RefusalNote } from "../actions/refusal.tsx";
-import { Heading, MarkLine } from "../parts/blocks.tsx";
-import { editPath, setupPath } from "../paths.ts";
+import { postTo } from "../hx.ts";
+import { Heading } from "../parts/blocks.tsx";
+import { editPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { checkedWhileTyping, RangeHint } from "./range_hint.tsx";
 
 export interface SetupProps {
   request: SetupRequest;
   mayCreate: boolean;
+  /** The request differs from what the form has suggested. */
+  isUnsaved: boolean;
   suggestion: Suggestion;
   /** Whether hosts use the addresses of the request. */
   check?: RangeCheck;
@@ -23,32 +26,32 @@ export interface SetupProps {
 
 /** One form for a pool with its advertisement, and for BGP its peer. */
 export function SetupPage(props: SetupProps) {
-  const { request, suggestion, check, mayCreate, plan, failure } = props;
+  const { request, suggestion, check, mayCreate, isUnsaved, failure } = props;
   const { protocol } = request;
-  const warnings = plan?.issues.length === 0 ? plan.warnings : [];
-  const isWarned = warnings.length > 0 || Boolean(check?.used.length);
+  const { peerAddress, peerASN, myASN } = request;
   return (
     <div class="setup">
       <Heading title={t("setup.title")} />
-      <nav class="choices" aria-label={t("setup.protocol")}>
-        {(["layer2", "bgp"] as const).map((one) => (
-          <a href={setupPath(one)} aria-current={one === protocol ? "page" : undefined}>
-            <strong>{t(`setup.${one}`)}</strong> <span class="muted">{t(`setup.${one}Hint`)}</span>
-          </a>
-        ))}
-      </nav>
-      <form
-        id="setup-form"
-        class="sheet"
-        method="post"
-        action="/setup"
-        novalidate
-        data-keeps="typed"
-        {...slowForm}
-      >
-        <RequestId />
+      <form id="setup-form" class="sheet" {...postTo("/setup")} novalidate {...slowForm}>
+        {/* Enter in a field presses the first button. */}
+        <button type="submit" hidden />
+        <fieldset class="choices" aria-label={t("setup.protocol")}>
+          {(["layer2", "bgp"] as const).map((one) => (
+            <button
+              type="submit"
+              formaction="/setup/draft"
+              name="choice"
+              value={one}
+              aria-pressed={String(one === protocol)}
+            >
+              <strong>{t(`setup.${one}`)}</strong> <span class="muted">{t(`setup.${one}Hint`)}</span>
+            </button>
+          ))}
+        </fieldset>
         {failure === undefined ? null : <Failure failure={failure} />}
-        <input type="hidden" name="protocol" value={protocol} />
+        <HiddenFields
+          fields={protocol === "bgp" ? { protocol } : { protocol, peerAddress, peerASN, myASN }}
+        />
         <Field
           {...props}
           name="addresses"
@@ -72,24 +75,16 @@ export function SetupPage(props: SetupProps) {
           </>
         ) : null}
         <Field {...props} name="pool" hint={t(`setup.${protocol}Makes`)} />
-        {!isWarned ? null : (
-          <div role="alert">
-            <input type="hidden" name="warned" value={request.addresses} />
-            {warnings.map((why) => (
-              <MarkLine tone="warning" word={t("severity.warning")} text={words.reason(why)} />
-            ))}
-          </div>
-        )}
         {mayCreate ? (
           <p class="actions">
             <button type="submit" class="primary">
-              {t(isWarned ? "setup.anyway" : "setup.create")}
+              {t("editor.preview")}
             </button>
-            <span class="muted">{t("setup.takes")}</span>
           </p>
         ) : (
           <p>{t("setup.forbidden")}</p>
         )}
+        <ShowAgain path="/setup/draft" isUnsaved={isUnsaved} />
       </form>
     </div>
   );

@@ -13,7 +13,6 @@ export const checkedWhileTyping = {
   "hx-target": "#range-check",
   "hx-swap": "outerMorph",
   "hx-sync": "this:replace",
-  "hx-push-url": "false",
   "hx-config": "timeout:20s",
 } as const;
 

@@ -1,15 +1,16 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Problem } from "#core/report/mod.ts";
+import { type Problem, whyWrongAs } from "#core/report/mod.ts";
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import { shell } from "#core/shell/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import { RequestId, slowForm } from "../actions/change_button.tsx";
 import type { Finding } from "../diagnostics.tsx";
+import { postTo, region } from "../hx.ts";
 import { Code, Section } from "../parts/blocks.tsx";
 import { Clock, Mark, QuotedLine } from "../parts/inline.tsx";
 import { Prose } from "../parts/prose.tsx";
-import { editPath, poolPath } from "../paths.ts";
+import { editPath, poolPath, setupTestPath } from "../paths.ts";
 import { ProblemCards } from "../problems.tsx";
 import { may, t, words } from "../reader.ts";
 
@@ -32,13 +33,13 @@ export function TestPage({ pool, test, routers, problems }: TestProps) {
     ({ code, severity }) => code !== "bgp.session-down" && severity === "critical",
   );
   return (
-    <div class="stack">
+    <div {...region("setup-test", setupTestPath(pool), ["bgp", "services", "layer2"])} class="stack">
       <div class="setup sheet">
         {test ? <Result pool={pool} test={test} /> : <p>{t("setup.untested")}</p>}
         {faults.length > 0 ? <ProblemCards problems={faults} /> : null}
         <div class="actions">
           {may("create", { kind: "IPAddressPool" }) && (
-            <form class="inline" method="post" action="/setup/test" {...slowForm}>
+            <form class="inline" {...postTo("/setup/test")} {...slowForm}>
               <RequestId />
               <input type="hidden" name="pool" value={pool} />
               <button type="submit" class={test?.verdict === "works" ? undefined : "primary"}>
@@ -72,13 +73,15 @@ function Result({ pool, test }: { pool: string; test: AddressTest }) {
   const { verdict, address = "", port, temporary, service = "" } = test;
   const waitsForRouter = test.steps.some(({ step, hasPassed }) => step === "sessions" && !hasPassed);
   const hasWrongAs = test.steps.some(
-    (each) => each.step === "sessions" && /Bad Peer AS/.test(each.error?.text ?? ""),
+    (each) => each.step === "sessions" && whyWrongAs({ lastError: each.error }),
   );
   const isOpen = port !== undefined && temporary === undefined;
   return (
     <>
       <h2 id="verdict" class="verdict">
-        {hasWrongAs ? (
+        {test.isOutdated ? (
+          <Mark tone="info" word={t("setup.fixed")} />
+        ) : hasWrongAs ? (
           <Mark tone="critical" word={t("setup.wrongAs")} />
         ) : waitsForRouter ? (
           <Mark tone="warning" word={t("setup.waits")} />
@@ -101,7 +104,7 @@ function Result({ pool, test }: { pool: string; test: AddressTest }) {
         {t("setup.at")} <Clock at={test.at} />.{" "}
         {temporary === undefined ? null : t(`setup.${temporary}`, { service })}
       </p>
-      {verdict === "fails" ? null : (
+      {verdict === "fails" || test.isRestricted ? null : (
         <div>
           <p class="lead">{isOpen ? t("setup.outside", { port: String(port) }) : t("setup.next")}</p>
           <Code text={isOpen ? shell`nc -vz ${address} ${port}` : exposeCommand} />
@@ -117,6 +120,7 @@ function findingsOf(pool: string, test: AddressTest): Finding[] {
   for (const step of test.steps) found.push(findingOf(step, service));
   if (refusal)
     found.push({ tone: "warning", word: t("setup.noService"), quoted: refusal.message || undefined });
+  if (test.isRestricted) found.push({ tone: "warning", word: t("setup.restricted") });
   for (const each of tries) found.push({ tone: tryTones[each.verdict], word: words.reason(each.why) });
   if (why && !tries.some((each) => each.why.code === why.code))
     found.push({ tone: "critical", word: words.reason(why) });

@@ -43,7 +43,7 @@ export class FakeRouter {
   ) {}
 
   /** The `onSilence` of each attempt. */
-  readonly looks: (((message: string) => void) | undefined)[] = [];
+  readonly looks: Parameters<Dial>[2][] = [];
 
   /** The listening sockets. */
   readonly listening: {

@@ -84,7 +84,7 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
         ...{
           path: "/history",
           preview: `Undo: IPAddressPool undone-${n}`,
-          commit: `Delete pool undone-${n}`,
+          commit: `Undo: Delete pool undone-${n}`,
           says: "Deleted",
         },
         isStored: async () => !(await stored(cluster, "ipAddressPools", `undone-${n}`)),
@@ -155,6 +155,7 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
     prepare: async (cluster, n) => ({
       ...{
         path: "/setup",
+        preview: "Preview",
         commit: "Create the pool and test it",
         says: `Pool guided-${n} is in effect`,
         writes: 2,
@@ -199,5 +200,6 @@ export const readingRoutes = [
   "/draft",
   "/playground",
   "/setup/check",
+  "/setup/draft",
   "/diagnostics/probe",
 ];
