@@ -324,7 +324,7 @@ describe("writing in the console", () => {
     const html = await page.text();
     expect(html).toContain("64513");
     expect(html).not.toContain("hunter2");
-    const [, yaml = ""] = /<textarea id="object-text"[^>]*>([^<]*)</.exec(html) ?? [];
+    const [, yaml = ""] = /name="text" value="([^"]*)"/.exec(html) ?? [];
     const form = { kind: "BGPPeer", name: "router", source: "text", text: yaml.replace("64513", "64514") };
     const fields = await previewed(await send("/preview", form, "network"));
     expect((await send("/apply", fields, "network")).status).toBe(303);

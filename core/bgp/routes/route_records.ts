@@ -60,7 +60,7 @@ export function progressed(
   const first: BgpRouteRecord["arrival"] = isStarting
     ? { kind: "started", why: reason("move.speaker-started", { to: node }) }
     : { kind: "started", why: reason("move.route-sent"), startedAt: now };
-  const arrival = isNew ? first : record.arrival;
+  const arrival = isNew ? (record?.arrival ?? first) : record.arrival;
   if (state === "announced") {
     if (!arrival) return [next, []];
     const { startedAt, ...came } = arrival;
@@ -68,8 +68,11 @@ export function progressed(
     return [next, [{ ...how(), ...came, to: node, tookMs }]];
   }
   if (record?.state !== "announced") return [arrival ? { ...next, arrival } : next, []];
-  const back = { kind: "returned", why: reason("move.back", { to: node }), startedAt: now } as const;
-  return [{ ...next, arrival: back }, [{ ...how(), kind: "withdrawn", from: node, why }]];
+  return [{ ...next, arrival: returnOf(node, now) }, [{ ...how(), kind: "withdrawn", from: node, why }]];
+}
+
+function returnOf(node: string, withdrawnAt: Moment): BgpRouteRecord["arrival"] {
+  return { kind: "returned", why: reason("move.back", { to: node }), startedAt: withdrawnAt };
 }
 
 function deriveState(
@@ -161,7 +164,7 @@ export class BgpRecords {
       // The last Service stays with the withdrawn route.
       this.#records.touch(prefix);
       if (services.size > 1) services.delete(service);
-      else changes.push(...this.#withdraw(prefix, service, blocked ?? reason("move.withdrawn"), now));
+      else changes.push(...this.#withdraw(prefix, service, blocked, now));
     }
     return changes;
   }
@@ -218,10 +221,13 @@ export class BgpRecords {
     };
   }
 
-  #withdraw(prefix: string, service: string, why: Reason, now: Moment): AddressChange[] {
+  #withdraw(prefix: string, service: string, blocked: Reason | undefined, now: Moment): AddressChange[] {
     const state = this.#records.get(prefix)?.state;
     if (!state || state === "withdrawn") return [];
-    this.#records.put(prefix, { prefix, state: "withdrawn", why, since: now, peers: [] });
+    const why = blocked ?? reason("move.withdrawn");
+    // The Service still has its address, so the route will come back.
+    const arrival = blocked && state === "announced" ? returnOf(this.#node, now) : undefined;
+    this.#records.put(prefix, { prefix, state: "withdrawn", why, since: now, peers: [], arrival });
     this.#withdrawnAt.set(prefix, now.steadyMs);
     if (state !== "announced") return [];
     const route = { protocol: "bgp", address: prefix, services: [service] } as const;
