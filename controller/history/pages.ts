@@ -1,9 +1,8 @@
 /** Finds one page of the history's entries that match a query, the newest first. */
 
 import type { Database } from "bun:sqlite";
-import { type HistoryKind, type HistoryQuery, type HistorySubject, kindsIn } from "#core/report/mod.ts";
+import { type HistoryQuery, type HistorySubject, kindsIn } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { words } from "#server/mod.ts";
 
 export const newestFirst = "ORDER BY era DESC, at DESC, id DESC";
 export const hasSubject = "id IN (SELECT entry FROM subject WHERE name = ?)";
@@ -41,7 +40,7 @@ export function pageOf(database: Database, query: HistoryQuery): { total: number
 }
 
 function conditionOf(query: HistoryQuery): { where: string; values: (string | number)[] } {
-  const { search, group, subject, node, namespaces, since, until } = query;
+  const { search, titledKinds = [], group, subject, node, namespaces, since, until } = query;
   const [conditions, values]: [string[], (string | number)[]] = [[], []];
   const demand = (condition: string, ...parameters: (string | number)[]): void => {
     conditions.push(condition);
@@ -61,22 +60,18 @@ function conditionOf(query: HistoryQuery): { where: string; values: (string | nu
       ? `${ownServices(namespaces)} OR name GLOB 'node:*' OR name GLOB 'address:*' AND
          (SELECT body ->> 'count' FROM entry AS found WHERE found.id = subject.entry) = 1`
       : "TRUE";
+    const kinds = kindsIn("all").filter(
+      (kind) => titledKinds.includes(kind) || kind.replaceAll("-", " ").includes(wanted),
+    );
     // A tenant does not see who has made a change.
     const author = namespaces ? "''" : "lower(concat_ws(' ', body ->> 'user', body ->> 'manager'))";
     demand(
       `(id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))
         OR kind IN (SELECT value FROM json_each(?)) OR instr(${author}, ?) > 0)`,
-      ...[wanted, ...ranges, JSON.stringify(kindsNamed(wanted)), wanted],
+      ...[wanted, ...ranges, JSON.stringify(kinds), wanted],
     );
   }
   return { where: conditions.join(" AND "), values };
-}
-
-/** The kinds of entries whose title has the text, in any language. */
-function kindsNamed(text: string): HistoryKind[] {
-  const hasText = (kind: HistoryKind, language: "en" | "ko"): boolean =>
-    words(language).t(`history.kind.${kind}`).toLowerCase().includes(text);
-  return kindsIn("all").filter((kind) => kind.includes(text) || hasText(kind, "en") || hasText(kind, "ko"));
 }
 
 /** Service names are sorted in the index: a range covers all Services of a namespace. */

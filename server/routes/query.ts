@@ -6,11 +6,13 @@ import {
   type HistoryQuery,
   historyKinds,
   type IncidentQuery,
+  kindsIn,
   type NodeEvent,
   nodeEvents,
 } from "#core/report/mod.ts";
 import { incidentKinds, serviceSorts, serviceStates } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { languages, words } from "../i18n/mod.ts";
 import {
   type HistoryFilter,
   pastHoursDefault,
@@ -144,5 +146,16 @@ export function parseHistoryQuery(query: Record<string, string>, now: WallMs): H
   const { hours, until: day, ...rest } = parseQuery(historySchema, query);
   const until = day === "" ? undefined : Date.parse(day) + 24 * hourMs;
   if (Number.isNaN(until)) throw new InvalidQuery("until", day, "YYYY-MM-DD");
-  return { ...rest, hours, day, until, since: hours > 0 ? (until ?? now) - hours * hourMs : undefined };
+  const wanted = rest.search.trim().toLowerCase();
+  const titledKinds = kindsIn("all").filter((kind) =>
+    languages.some(({ code }) => words(code).t(`history.kind.${kind}`).toLowerCase().includes(wanted)),
+  );
+  return {
+    ...rest,
+    titledKinds,
+    hours,
+    day,
+    until,
+    since: hours > 0 ? (until ?? now) - hours * hourMs : undefined,
+  };
 }

@@ -24,7 +24,7 @@ onCluster("the first five minutes", { rights: "default" }, () => {
       `curl -sSL --fail-with-body -b cookies -c cookies -H "Origin: ${origin}" ${options} "${origin}${path}"`,
     );
 
-  test("the console suggests a free range, and makes it work in one step; a Service answers; status and history agree", async () => {
+  test("the console suggests a free range, and makes it work after a preview; a Service answers; status and history agree", async () => {
     admin = terminal();
     const token = await consoleToken(admin);
     await expect(browse("/api/v1/services")).rejects.toThrow("error: 401");
@@ -34,12 +34,9 @@ onCluster("the first five minutes", { rights: "default" }, () => {
       return html.includes("No host answers.") && html;
     });
     expect(form).toContain('value="192.168.1.240-192.168.1.250"');
-    const result = seen(
-      await browse(
-        "/setup",
-        "-d protocol=layer2 -d pool=first-pool -d addresses=192.168.1.240-192.168.1.250",
-      ),
-    );
+    const fields = "-d protocol=layer2 -d pool=first-pool -d addresses=192.168.1.240-192.168.1.250";
+    const [, outcome] = /name="outcome" value="([^"]+)"/.exec(await browse("/setup", fields));
+    const result = seen(await browse("/setup", `${fields} -d outcome=${outcome}`));
     expect(result).toContain("192.168.1.240 works");
     expect(result).toMatch(
       /port 80, through node\d, and a SYN-ACK came back.*by ARP or NDP, and node\d answered/,

@@ -229,7 +229,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
       await route.continue().catch(() => {});
     });
     await Promise.all([page.waitForRequest(large.origin + pathOf(one)), large.port.poke("services")]);
-    await page.locator("#find").fill(other.addresses[0]);
+    await page.locator("#find").fill(`${other.namespace}/${other.name}`);
     await page.keyboard.press("Enter");
     await page.waitForURL(large.origin + pathOf(other));
     late.resolve();

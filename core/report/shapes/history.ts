@@ -117,8 +117,10 @@ export const historyColumns: readonly Column<HistoryRow>[] = [
 ];
 
 export interface HistoryQuery {
-  /** Part of the name of any subject. */
+  /** Part of the name of any subject, of the author, or of the kind. */
   search: string;
+  /** The kinds whose title has the searched text, in any language of the console. */
+  titledKinds?: readonly HistoryKind[];
   /** A group of kinds, or one kind. */
   group: "all" | HistoryGroup | HistoryKind;
   /** Only entries about this subject. */
