@@ -60,6 +60,9 @@ export interface ControllerOptions {
   appliesHelmValues?: boolean;
   /** The SQLite file of the console's history, on a volume. Without it, the history is kept in memory. */
   historyFile?: string;
+  /** The file with the URL of the webhook that is told of incidents. Without it, nothing is sent. */
+  notificationUrlFile?: string;
+  notificationLanguage?: "en" | "ko";
   logLevel: LogLevel;
   version: string;
 }

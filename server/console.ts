@@ -120,7 +120,11 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.route("/api/v1", apiRoutes(portOf, tokens, subPath));
   app.use(requireSession);
   app.use(requireClusterWide);
-  app.on("POST", [...writingPaths, "/preview", "/reserve", "/diagnostics/probe"], requireValidToken(logins));
+  app.on(
+    "POST",
+    [...writingPaths, "/preview", "/reserve", "/diagnostics/probe", "/diagnostics/notification"],
+    requireValidToken(logins),
+  );
   app.on("POST", writingPaths, writeOnce());
   app.get(
     "/events",

@@ -11,7 +11,7 @@ import { hasPlaceholder } from "./i18n/template.ts";
 
 const namedMax = 3;
 /** A headline names this many Services, and counts them if there are more. */
-const inHeadlineMax = 2;
+export const inHeadlineMax = 2;
 /** Outages whose lengths differ by less than this are given with one length. */
 const alikeWithinMs = 2_000;
 /** Up to here a length is given in seconds. */

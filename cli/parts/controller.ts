@@ -73,6 +73,11 @@ const controllerFlags = (): Option[] => [
     "Public URL of the console behind a reverse proxy. It may include a path",
   ),
   webAddress("--console-logout-url <url>", "Logout URL of the authenticating proxy in front of the console"),
+  flag(
+    "--notification-url-file <path>",
+    "File with the URL of a webhook that receives a message about each incident",
+  ),
+  new Option("--notification-language <language>", "Language of these messages").choices(["en", "ko"]),
   port("--webhook-port <port>", "HTTPS port of the webhooks. 0 disables it", 9443),
   flag("--webhook-unix-socket <path>", "Also serve the webhooks on this Unix socket"),
   flag("--webhook-secret <name>", "Name of the Secret that holds the webhook certificate").default(
@@ -130,6 +135,8 @@ export function controllerStart(flags: Flags, version: string) {
     consolePort: flags.consolePort || undefined,
     consoleUrl: flags.consoleUrl,
     consoleLogoutUrl: flags.consoleLogoutUrl,
+    notificationUrlFile: flags.notificationUrlFile || undefined,
+    notificationLanguage: flags.notificationLanguage === "ko" ? "ko" : undefined,
     podName: flags.podName,
     deployment: flags.deployment,
     speakerLabels: flags.mlLabels || undefined,

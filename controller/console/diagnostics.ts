@@ -8,6 +8,7 @@ import type {
   OtherComponents,
   ProbeOutcome,
   ProbeQuestion,
+  WebhookAnswer,
 } from "#server/ports.ts";
 import { makeBundle, redactHistory } from "../bundle/mod.ts";
 import type { ControllerContext } from "../features/mod.ts";
@@ -26,6 +27,11 @@ export function diagnosticsPort(context: ControllerContext, port: ConsolePort): 
   const { as, namespace } = connection;
   const { state } = loop;
   const probes = new SpeakerProbes(speakerTokenIn(options.speakerTokenFile, context.clock), state);
+  const testNotification = async (token: string): Promise<WebhookAnswer | undefined> => {
+    if (!(await mayCreatePools(connection, token))) return undefined;
+    const answer = await context.features.call("notifications", (notifier) => notifier.test());
+    return answer ?? { isAccepted: false, text: "the feature notifications is not running" };
+  };
   return {
     async probe(token: string, { node, address: text, port }: ProbeQuestion): Promise<ProbeOutcome> {
       const address = parseAddress(text);
@@ -37,6 +43,8 @@ export function diagnosticsPort(context: ControllerContext, port: ConsolePort): 
       if (!mayAsk) return { ok: false, why: "forbidden" };
       return await probes.probe(node, address, port);
     },
+
+    testNotification: options.notificationUrlFile === undefined ? undefined : testNotification,
 
     async otherComponents(token: string): Promise<OtherComponents> {
       const client = as(token);

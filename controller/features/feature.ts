@@ -2,6 +2,7 @@
  * The types with which an optional feature of the controller is declared. Such a feature stops alone if it throws, and is
  * restarted.
  */
+
 import type { Topic } from "#core/report/mod.ts";
 import type { ApiRoute, Connection, EventRecorder } from "#k8s/mod.ts";
 import type { AddressRecordKeeper } from "../address_record.ts";
@@ -16,6 +17,7 @@ import type { Leadership } from "../leader/leadership.ts";
 import type { OtherWriters } from "../leader/other_writers.ts";
 import type { StatusWriter } from "../leader/status_writer.ts";
 import type { ControllerMetrics } from "../metrics.ts";
+import type { Notifier } from "../notifications/mod.ts";
 import type { ControllerOptions } from "../options.ts";
 import type { Shadow } from "../shadow/mod.ts";
 import type { SpeakerPolls } from "../speaker_polls.ts";
@@ -55,6 +57,7 @@ export interface FeatureInterfaces {
   shadow: Shadow;
   incidents: IncidentRecorder;
   history: HistoryRecorder;
+  notifications: Notifier;
   "console-updates": (topics: readonly Topic[]) => void;
   "console-events": ServiceEvents;
   "controller-pods": () => Promise<void>;

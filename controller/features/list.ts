@@ -21,6 +21,7 @@ import { writeConfigurationState } from "../leader/configuration_state.ts";
 import { writeConfigurationStatus } from "../leader/configuration_status.ts";
 import { OtherWriters } from "../leader/other_writers.ts";
 import { writePoolStatus } from "../leader/pool_status.ts";
+import { Notifier } from "../notifications/mod.ts";
 import { ownPodsOnDemand } from "../own_pods.ts";
 import { followLeaderFindings, leaderFindings } from "../reading/leader_findings.ts";
 import { Shadow } from "../shadow/mod.ts";
@@ -103,6 +104,12 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
       history.onChange(() => updateConsole(context, "history"));
       return history;
     },
+  },
+  notifications: {
+    isEnabled: (context) => context.options.notificationUrlFile !== undefined && changesCluster(context),
+    start: (context) =>
+      new Notifier(context, context.options.notificationUrlFile ?? "", () => incidentRecord(context)),
+    whenStopped: ({ loop }) => loop.send({ type: "notifications" }),
   },
   "console-updates": { start: followChanges },
   "console-events": {

@@ -19,6 +19,7 @@ export function leaderFindings(state: ClusterState, published: PublishedReports 
     { type: "leaderFailures", failures },
     { type: "apiAddress", findings: published?.apiAddress ?? [] },
     { type: "helmValues", ...published?.helmValues },
+    { type: "notifications", failure: published?.notificationFailure },
     ...Array.from(
       services,
       (service): ClusterEvent => ({ type: "otherWriter", service, why: writers.get(service) }),

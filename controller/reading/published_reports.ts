@@ -78,6 +78,7 @@ const publishedSchema = v.object({
       keptEdits: v.optional(v.array(v.object({ kind: v.string(), name: v.string(), text: v.string() }))),
     }),
   ),
+  notificationFailure: v.optional(v.string()),
   /** The endpoints that `metallb.io/endpoint-delay` holds back, with their times, which EndpointSlices lack. */
   youngEndpoints: v.optional(v.array(v.tuple([v.string(), v.string(), v.number()]))),
   /** Services that have waited too long for an announcement. */
@@ -162,6 +163,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     otherWriters: listed([...state.otherWriters]),
     apiAddress: listed(state.latest("apiAddress")?.findings),
     helmValues: refusal || keptEdits?.length ? { refusal, keptEdits: listed(keptEdits) } : undefined,
+    notificationFailure: state.latest("notifications")?.failure,
     overdue: listed(overdue),
     starting: listed([...startingServices(state)]),
     podLosses: listed([...servicesThatLostPods(state)]),

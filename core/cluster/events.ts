@@ -64,6 +64,8 @@ export type LatestEvent =
       readonly type: "apiAddress";
       readonly findings: readonly { readonly service: string; readonly why: Reason }[];
     }
+  /** Why the messages about incidents do not reach their webhook. */
+  | { readonly type: "notifications"; readonly failure?: string }
   /** What the leader has found when it applied the Helm value `configuration`. */
   | {
       readonly type: "helmValues";

@@ -11,6 +11,7 @@ export { availabilityOf, upSharesOf } from "./availability.ts";
 export { incidentsOf, lengthOf } from "./incidents.ts";
 export { withoutSymptoms } from "./joint_faults.ts";
 export { wasIsolated } from "./node_faults.ts";
+export { type IncidentNotice, IncidentNotices, noticedSinceMs } from "./notices.ts";
 export { Observer, observeEveryMs } from "./observer.ts";
 export { createdAtOf, isServicesOwn, visibilityOf } from "./outage_evidence.ts";
 export { podLossesIn } from "./pod_losses.ts";

@@ -49,6 +49,7 @@ export const problemKinds = [
   "speaker-unread",
   "no-bfd",
   "values-not-applied",
+  "notifications-failing",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -123,6 +123,8 @@ prometheus:
       enabled: true
       # Names of alerts to leave out.
       except: []
+    # New: another severity or delay for single alerts, such as { MetalLBServiceDown: { severity: warning, for: 5m } }.
+    overrides: {}
     extraAlerts: []
 
 controller:
@@ -308,6 +310,13 @@ speaker:
   # New: additional command-line flags, for settings that have no value in this chart.
   extraArgs: []
   extraContainers: []
+
+# New: messages about incidents to Slack, Discord, Telegram, ntfy or any other webhook (see docs/notifications.md).
+notifications:
+  # Name of a Secret in the release's namespace whose key "url" has the webhook's URL. Without it, nothing is sent.
+  secretName: ""
+  # Either en or ko.
+  language: en
 
 # New: settings for serving the web console behind a reverse proxy (see docs/access.md). They never expose /metrics.
 console:

@@ -42,10 +42,18 @@ export interface OtherComponents {
   hasOldConfig: boolean;
 }
 
+/** What the webhook for notifications has answered, or why it has not. The text has no part of its URL. */
+export interface WebhookAnswer {
+  readonly isAccepted: boolean;
+  readonly text: string;
+}
+
 /** Diagnoses problems with the rights of the logged-in user. */
 export interface DiagnosticsPort {
   probe(token: string, question: ProbeQuestion): Promise<ProbeOutcome>;
   otherComponents(token: string): Promise<OtherComponents>;
+  /** Absent if no webhook is set. The result is undefined if the user may not send a message. */
+  testNotification?: (token: string) => Promise<WebhookAnswer | undefined>;
   /** A .tar.gz of everything that the user may read, without Secrets and passwords. */
   bundle(token: string): Promise<Uint8Array>;
 }

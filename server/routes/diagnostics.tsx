@@ -4,7 +4,7 @@ import { Hono } from "hono";
 import * as v from "valibot";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "../ports.ts";
+import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion, WebhookAnswer } from "../ports.ts";
 import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
 import { t } from "../views/reader.ts";
@@ -37,7 +37,16 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     if (!read.success) return await refuse(c, 422, t("refused.form"));
     const waitMs = probes.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
-    return await showPage(c, read.output, await diagnostics.probe(tokenOf(c), read.output));
+    return await showPage(c, read.output, { outcome: await diagnostics.probe(tokenOf(c), read.output) });
+  });
+
+  app.post("/diagnostics/notification", async (c) => {
+    const waitMs = probes.take(userOf(c), port.now());
+    if (waitMs > 0) return await limited(c, waitMs);
+    keepOpen(c);
+    const notified = await diagnostics.testNotification?.(tokenOf(c));
+    if (!notified) return await refuse(c, 403, t("notification.forbidden"));
+    return await showPage(c, {}, { notified });
   });
 
   app.post("/diagnostics/bundle", async (c) => {
@@ -57,18 +66,22 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     }
   });
 
-  app.on("GET", ["/diagnostics/probe", "/diagnostics/bundle"], (c) => c.redirect("/diagnostics", 303));
+  app.on("GET", ["/diagnostics/probe", "/diagnostics/notification", "/diagnostics/bundle"], (c) =>
+    c.redirect("/diagnostics", 303),
+  );
 
   async function showPage(
     c: PageContext,
     question: Partial<ProbeQuestion>,
-    outcome?: ProbeOutcome,
+    { outcome, notified }: { outcome?: ProbeOutcome; notified?: WebhookAnswer } = {},
   ): Promise<Response> {
     const props = {
       overview: port.overview(),
       otherComponents: await diagnostics.otherComponents(tokenOf(c)),
       question,
       outcome,
+      hasWebhook: diagnostics.testNotification !== undefined,
+      notified,
     };
     return await showRegion(c, <DiagnosticsPage {...props} />, {
       title: t("nav.diagnostics"),
@@ -83,7 +96,7 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     return await refuse(c, 429, t("probe.limited", { seconds }));
   }
 
-  async function refuse(c: PageContext, status: 422 | 429, sentence: string): Promise<Response> {
+  async function refuse(c: PageContext, status: 403 | 422 | 429, sentence: string): Promise<Response> {
     keepPage(c, sentence);
     return await showMessage(c, status, t("nav.diagnostics"), sentence, "diagnostics");
   }

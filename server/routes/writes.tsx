@@ -131,6 +131,9 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const usual = change.what === "patch" ? "replace" : change.what;
     const outcome: WriteOutcome =
       form.done === "probe" ? "probe" : preview?.isIneffective ? "ineffective" : usual;
+    // The setup is not over until its test has passed.
+    const origin = previousPage(c);
+    if (origin?.startsWith("/setup/test?")) return c.redirect(`${origin}&done=${outcome}`, 303);
     const path = pathAfterWrite(done.value, preview?.isIneffective ? "ineffective" : change.what, port);
     return c.redirect(`${path}?done=${outcome}`, 303);
   });

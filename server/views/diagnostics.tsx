@@ -1,14 +1,14 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Overview } from "#core/report/mod.ts";
-import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
+import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult, WebhookAnswer } from "../ports.ts";
 import { slowForm } from "./actions/change_button.tsx";
 import { postTo } from "./hx.ts";
 import { Section } from "./parts/blocks.tsx";
 import { Clock, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { safeModePath } from "./paths.ts";
-import { may, now, t } from "./reader.ts";
+import { may, now, t, words } from "./reader.ts";
 
 interface DiagnosticsProps {
   overview: Overview;
@@ -16,6 +16,9 @@ interface DiagnosticsProps {
   /** The values of the form. */
   question: Partial<ProbeQuestion>;
   outcome?: ProbeOutcome;
+  hasWebhook: boolean;
+  /** The answer to a test message. */
+  notified?: WebhookAnswer;
 }
 
 /** Problems in the cluster, a question to the network from one node, safe mode, and the support bundle. */
@@ -25,6 +28,7 @@ export function DiagnosticsPage(props: DiagnosticsProps) {
     <div class="stack">
       {mayAsk || props.outcome ? <Probe {...props} /> : null}
       <Preflight {...props} />
+      <Notifications {...props} />
       <Section name="safe-mode" title={t("safeMode.title")} hint={t("safeMode.hint")}>
         <a class="button" href={safeModePath}>
           {t("safeMode.open")}
@@ -36,6 +40,28 @@ export function DiagnosticsPage(props: DiagnosticsProps) {
         </form>
       </Section>
     </div>
+  );
+}
+
+function Notifications({ hasWebhook, notified }: DiagnosticsProps) {
+  const finding: Finding | undefined = notified && {
+    tone: notified.isAccepted ? "good" : "critical",
+    word: t(notified.isAccepted ? "notification.accepted" : "notification.failed"),
+    quoted: notified.text,
+  };
+  return (
+    <Section name="notifications" title={t("notification.title")} hint={t("notification.hint")}>
+      {hasWebhook && may("create", { kind: "IPAddressPool" }) ? (
+        <form class="actions" {...postTo("/diagnostics/notification")} {...slowForm}>
+          <button type="submit">{t("notification.send")}</button>
+        </form>
+      ) : (
+        <a class="button" href={`/manual/${words.language === "ko" ? "ko/" : ""}notifications.md`}>
+          {t("notification.setUp")}
+        </a>
+      )}
+      {finding && <ProbeAnswer findings={[finding]} />}
+    </Section>
   );
 }
 

@@ -74,7 +74,7 @@ export class TestCluster {
     return join(this.directory, "speaker-token");
   }
 
-  async startController(loadBalancerClass = ""): Promise<RunningController> {
+  async startController(loadBalancerClass = "", more = {}): Promise<RunningController> {
     this.controller = await runController({
       kubeconfig: this.kubeconfig,
       namespace: ownNamespace,
@@ -85,6 +85,7 @@ export class TestCluster {
       loadBalancerClass,
       logLevel: (process.env.MLBT_LOG as "debug" | undefined) ?? "none",
       version: "test",
+      ...more,
     });
     return this.controller;
   }

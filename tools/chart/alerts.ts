@@ -31,6 +31,8 @@ export function alertTemplate(): string {
 const head = `{{- with .Values.prometheus.prometheusRule }}
 {{- if .enabled }}
 {{- $manual := .manualUrl | default "docs" | trimSuffix "/" }}
+{{- $overrides := .overrides | default dict }}
+{{- $common := dict "namespace" $.Release.Namespace }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -62,12 +64,12 @@ function alertText(alert: Alert): string {
   if (percent) return usageText(alert, percent);
   const key = keys[alert.name];
   if (!key) {
-    const severity = { ...alert, labels: `severity: ${alert.severity}` };
+    const severity = { ...alert, labels: `(dict "severity" "${alert.severity}")` };
     const wanted = `and .moreAlerts.enabled (not (has "${alert.name}" .moreAlerts.except))`;
     return `        {{- if ${wanted} }}\n${rule(severity)}\n        {{- end }}`;
   }
   const expr = alert.expr.replace(/metallb_allocator_\w+/g, `$&{{ include "metallb.pools" .${key} }}`);
-  const labels = `{{- toYaml .${key}.labels | nindent 12 }}`;
+  const labels = `(.${key}.labels | default dict)`;
   return `        {{- if .${key}.enabled }}\n${rule({ ...alert, expr, labels })}\n        {{- end }}`;
 }
 
@@ -78,7 +80,8 @@ function usageText(alert: Alert, percent: string): string {
     ...alert,
     name: step(alert.name),
     expr,
-    labels: "{{- toYaml .labels | nindent 12 }}",
+    labels: "(.labels | default dict)",
+    key: '(printf "MetalLBAddressPoolUsage%dPercent" (.percent | int))',
   });
   return [
     "        {{- if .addressPoolUsage.enabled }}",
@@ -92,8 +95,9 @@ function usageText(alert: Alert, percent: string): string {
   ].join("\n");
 }
 
-function rule(alert: Omit<Alert, "severity"> & { labels: string }) {
-  const { name, expr, for: duration, labels, page } = alert;
+/** `labels` and `key` are Helm expressions. The key finds the alert in the value `overrides`. */
+function rule(alert: Omit<Alert, "severity"> & { labels: string; key?: string }) {
+  const { name, expr, for: duration = "", labels, page, key = `"${name}"` } = alert;
   const { summary, description } = annotationsOf(alert);
   const inRelease = verbatim(description).replaceAll(usualNamespace, "` }}{{ $.Release.Namespace }}{{ `");
   return [
@@ -101,9 +105,11 @@ function rule(alert: Omit<Alert, "severity"> & { labels: string }) {
     // A query may contain characters that are special in YAML.
     "          expr: >-",
     `            ${expr}`,
-    ...(duration ? [`          for: ${duration}`] : []),
+    `          {{- with dig ${key} "for" "${duration}" $overrides }}`,
+    "          for: {{ . }}",
+    "          {{- end }}",
     "          labels:",
-    `            ${labels}`,
+    `            {{- merge (pick (get $overrides ${key} | default dict) "severity") ${labels} $common | toYaml | nindent 12 }}`,
     "          annotations:",
     `            summary: ${verbatim(summary)}`,
     `            description: ${inRelease}`,

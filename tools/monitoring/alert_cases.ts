@@ -130,9 +130,9 @@ export const alertCases: readonly AlertCase[] = [
   },
   {
     alert: "MetalLBServiceNotAnnounced",
-    at: "10m",
+    at: "1m",
     firing: { [holds("web")]: "1x20", [announced("n1", "default/other")]: "1x20" },
-    labels: { namespace: "default", service: "default/web" },
+    labels: { service: "default/web" },
     // The same name in another namespace announces nothing for it; this one does.
     quiet: {
       [holds("web")]: "1x20",
@@ -143,7 +143,7 @@ export const alertCases: readonly AlertCase[] = [
   },
   {
     alert: "MetalLBServiceDown",
-    at: "10m",
+    at: "1m",
     firing: { [health("down")]: "1x20", [announced("n1", "default/web")]: "1x20" },
     labels: { service: "default/web" },
     // Not checked is no alarm.

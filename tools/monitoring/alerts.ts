@@ -155,9 +155,9 @@ const allocation: readonly Alert[] = [
 const announcement: readonly Alert[] = [
   {
     name: "MetalLBServiceNotAnnounced",
-    severity: "warning",
+    severity: "critical",
     expr: 'label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase',
-    for: "5m",
+    for: "1m",
     summary: "No node announces the address of {{ $labels.service }}",
     description:
       "The Service has no ready endpoint, no advertisement or no eligible node. The command shows which.",
@@ -166,9 +166,9 @@ const announcement: readonly Alert[] = [
   },
   {
     name: "MetalLBServiceDown",
-    severity: "warning",
+    severity: "critical",
     expr: 'max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase',
-    for: "5m",
+    for: "1m",
     summary: "{{ $labels.service }} is announced, but clients do not reach it",
     description: "The command checks the Service step by step, and names the cause.",
     command: commands.probe,

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { type Alert, alertGroups, annotationsOf } from "./alerts.ts";
+import { type Alert, alertGroups, annotationsOf, usualNamespace } from "./alerts.ts";
 import { dashboard } from "./dashboard.ts";
 import { koreanAlerts, koreanDashboard } from "./korean.ts";
 
@@ -27,7 +27,8 @@ function rule(alert: Alert, language: "en" | "ko") {
     alert: name,
     expr,
     ...(duration && { for: duration }),
-    labels: { severity },
+    // The Prometheus Operator lets an AlertmanagerConfig match only the alerts that have its own namespace.
+    labels: { severity, namespace: usualNamespace },
     annotations: annotationsOf({ ...alert, ...(language === "ko" && koreanAlerts[name]) }, language),
   };
 }

@@ -92,7 +92,13 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
   test("each fires when it should, with its labels, and not just below its threshold", async () => {
     const tests = alertCases.flatMap(({ alert, at, firing, labels, quiet }) => {
       const { severity } = alerts.find(({ name }) => name === alert) ?? { severity: "" };
-      const named = { alertname: alert, alertstate: "firing", severity, ...labels };
+      const named = {
+        alertname: alert,
+        alertstate: "firing",
+        severity,
+        ...labels,
+        namespace: "metallb-system",
+      };
       const text = Object.entries(named).map(([name, value]) => `${name}="${value}"`);
       const query = { expr: firingOf(alert), eval_time: at };
       return [
@@ -111,7 +117,7 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
     const labels = { node: "n1", interface: "eth0", ip: "192.0.2.9", service: "shop/web" };
     const series = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
     const alert = {
-      exp_labels: { ...labels, severity: "warning" },
+      exp_labels: { ...labels, severity: "warning", namespace: "metallb-system" },
       exp_annotations: {
         ...annotationsOf(alerts.find(({ name }) => name === "MetalLBLinkFull")),
         summary: "eth0 of n1 loses packets while 192.0.2.9 (shop/web) carries 94Mbit/s",
@@ -143,7 +149,7 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
             eval_time: "5m",
             exp_alerts: [
               {
-                exp_labels: { pool: "a", severity: "warning" },
+                exp_labels: { pool: "a", severity: "warning", namespace: "metallb-system" },
                 exp_annotations: {
                   summary: "Pool a is more than 75 % full",
                   description:

@@ -28,6 +28,20 @@ export const configurationRows = {
       ko: "메시지에 나온 문제를 고친 뒤 릴리스를 다시 업그레이드하거나 동기화하세요",
     },
   },
+  "notifications.failing": {
+    ...fault,
+    kind: "notifications-failing",
+    severity: "warning",
+    effect: "none",
+    text: {
+      en: "the messages about incidents do not reach their webhook",
+      ko: "장애 알림 메시지가 웹훅에 전달되지 않습니다",
+    },
+    remedy: {
+      en: "Check the URL in the Secret, and that the controller can reach it. Then send a test message from the console's Diagnostics page",
+      ko: "시크릿의 URL이 맞는지, 컨트롤러가 그 URL에 접근할 수 있는지 확인하세요. 그런 다음 콘솔의 진단 페이지에서 테스트 메시지를 보내세요",
+    },
+  },
   "chart.edit-kept": {
     ...unapplied,
     text: {

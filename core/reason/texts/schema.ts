@@ -44,7 +44,7 @@ export const schemaTexts = {
   "setup.peer-gets-pools":
     "the new router also gets the routes of {known}, because their BGPAdvertisements name no peers",
   "setup.pool-to-peers": "the routes of the new pool also go to {peers}",
-  "setup.addresses-used": "nodes or other hosts use {used}",
+  "setup.addresses-used": "nodes or other hosts use {used}, and possibly more of these addresses",
   "text.service": '"{text}" names no Service; write namespace/name, such as shop/web',
   "text.foreign-namespace": "your account may try Services of: {namespaces}",
   "metadata.name-taken": '{kind} "{name}" exists already; choose another name',

@@ -13,6 +13,7 @@ export const configurationDetectors: readonly Detector[] = [
   withoutRoom,
   rejected,
   unappliedValues,
+  failingNotifications,
   (state) => findingsOf(state).map(ofFinding),
 ];
 
@@ -40,6 +41,12 @@ function rejected(state: ClusterState): Detected[] {
     const text = all.map(({ message }) => message).join("; ");
     return { code: "config.rejected", subject: { kind: kind as SubjectKind, name }, text };
   });
+}
+
+function failingNotifications(state: ClusterState): Detected[] {
+  const { failure: text } = state.latest("notifications") ?? {};
+  const problem = problemOf("notifications.failing", { kind: "Cluster", name: "notifications" });
+  return text === undefined ? [] : [{ ...problem, text }];
 }
 
 function unappliedValues(state: ClusterState): Detected[] {

@@ -2,6 +2,7 @@
 {{- /* After --reuse-values, keys that an earlier release lacks are missing. */}}
 {{- $history := dig "history" "persistence" (dict) .Values.controller }}
 {{- $console := .Values.console | default (dict) }}
+{{- $notifications := .Values.notifications | default dict }}
 {{- $hasConsoleService := dig "service" "enabled" true $console }}
 {{- $metricsSecret := include "metallb.metricsSecret" (dict "root" . "component" "controller") }}
 {{- $hasStandby := include "metallb.hasStandby" . }}
@@ -116,6 +117,10 @@ spec:
             {{- with $console.logoutUrl }}
             - {{ printf "--console-logout-url=%s" . | quote }}
             {{- end }}
+            {{- if $notifications.secretName }}
+            - --notification-url-file=/etc/notifications/url
+            - --notification-language={{ $notifications.language | default "en" }}
+            {{- end }}
             {{- if $hasVolume }}
             - --history-file=/var/lib/metallb/history.db
             {{- end }}
@@ -188,6 +193,9 @@ spec:
             {{- if .Values.tls.consoleTLSSecret }}
             - { name: console-certs, mountPath: /etc/console, readOnly: true }
             {{- end }}
+            {{- if $notifications.secretName }}
+            - { name: notifications, mountPath: /etc/notifications, readOnly: true }
+            {{- end }}
             - { name: speaker-token, mountPath: /var/run/secrets/metallb/speakers, readOnly: true }
         {{- with .Values.controller.extraContainers }}
         {{- toYaml . | nindent 8 }}
@@ -213,6 +221,11 @@ spec:
         {{- with .Values.tls.consoleTLSSecret }}
         - name: console-certs
           secret: { secretName: {{ . }}, defaultMode: 420 }
+        {{- end }}
+        {{- with $notifications.secretName }}
+        # A missing Secret must not keep the controller from starting.
+        - name: notifications
+          secret: { secretName: {{ . | quote }}, defaultMode: 420, optional: true }
         {{- end }}
         # The controller shows this token to the speakers. The API server does not accept its audience.
         - name: speaker-token

@@ -2,6 +2,8 @@
 {{- with .Values.prometheus.prometheusRule }}
 {{- if .enabled }}
 {{- $manual := .manualUrl | default "docs" | trimSuffix "/" }}
+{{- $overrides := .overrides | default dict }}
+{{- $common := dict "namespace" $.Release.Namespace }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -24,9 +26,11 @@ spec:
         - alert: MetalLBStaleConfig
           expr: >-
             metallb_k8s_client_config_stale_bool == 1
-          for: 1m
+          {{- with dig "MetalLBStaleConfig" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            {{- toYaml .staleConfig.labels | nindent 12 }}
+            {{- merge (pick (get $overrides "MetalLBStaleConfig" | default dict) "severity") (.staleConfig.labels | default dict) $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} rejects an object of the configuration"` }}
             description: {{ `"All other objects are in effect. The command names the object and the reason. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -36,9 +40,11 @@ spec:
         - alert: MetalLBConfigNotLoaded
           expr: >-
             metallb_k8s_client_config_loaded_bool == 0
-          for: 1m
+          {{- with dig "MetalLBConfigNotLoaded" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            {{- toYaml .configNotLoaded.labels | nindent 12 }}
+            {{- merge (pick (get $overrides "MetalLBConfigNotLoaded" | default dict) "severity") (.configNotLoaded.labels | default dict) $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} has not loaded the configuration"` }}
             description: {{ `"The API server does not answer or denies access. The Pod's log has the error. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
@@ -48,9 +54,11 @@ spec:
         - alert: MetalLBAddressPoolExhausted
           expr: >-
             max by (pool) (metallb_allocator_addresses_in_use_total{{ include "metallb.pools" .addressPoolExhausted }}) >= max by (pool) (metallb_allocator_addresses_total{{ include "metallb.pools" .addressPoolExhausted }})
-          for: 1m
+          {{- with dig "MetalLBAddressPoolExhausted" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            {{- toYaml .addressPoolExhausted.labels | nindent 12 }}
+            {{- merge (pick (get $overrides "MetalLBAddressPoolExhausted" | default dict) "severity") (.addressPoolExhausted.labels | default dict) $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Pool {{ $labels.pool }} has no free address"` }}
             description: {{ `"The next Service that requests an address from it stays pending. Add a range or another pool. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -62,8 +70,11 @@ spec:
         - alert: MetalLBAddressPoolUsage{{ .percent | int }}Percent
           expr: >-
             max by (pool) (metallb_allocator_addresses_in_use_total{{ include "metallb.pools" $usage }}) / max by (pool) (metallb_allocator_addresses_total{{ include "metallb.pools" $usage }}) * 100 > {{ .percent | int }}
+          {{- with dig (printf "MetalLBAddressPoolUsage%dPercent" (.percent | int)) "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            {{- toYaml .labels | nindent 12 }}
+            {{- merge (pick (get $overrides (printf "MetalLBAddressPoolUsage%dPercent" (.percent | int)) | default dict) "severity") (.labels | default dict) $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Pool {{ $labels.pool }} is more than ` }}{{ .percent | int }}{{ ` % full"` }}
             description: {{ `"{{ printf \"%.0f\" $value }} % of its addresses are in use. Add a range or another pool. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -74,9 +85,11 @@ spec:
         - alert: MetalLBBGPSessionDown
           expr: >-
             metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
-          for: 1m
+          {{- with dig "MetalLBBGPSessionDown" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            {{- toYaml .bgpSessionDown.labels | nindent 12 }}
+            {{- merge (pick (get $overrides "MetalLBBGPSessionDown" | default dict) "severity") (.bgpSessionDown.labels | default dict) $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The BGP session of {{ $labels.instance }} with {{ $labels.peer }} is down"` }}
             description: {{ `"The command shows the session's last error. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -91,9 +104,11 @@ spec:
         - alert: MetalLBValuesNotApplied
           expr: >-
             max by (reason) (metallb_controller_helm_values_unapplied) == 1
-          for: 1m
+          {{- with dig "MetalLBValuesNotApplied" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBValuesNotApplied" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})"` }}
             description: {{ `"The previous objects stay in effect. The command names the object and the reason. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -103,9 +118,11 @@ spec:
         - alert: MetalLBServicePending
           expr: >-
             max(metallb_controller_service_pending_oldest_seconds) > 300
-          for: 1m
+          {{- with dig "MetalLBServicePending" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBServicePending" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"A Service has been waiting for an address for more than five minutes"` }}
             description: {{ `"The command names the Service and the reason. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -115,8 +132,11 @@ spec:
         - alert: MetalLBIPAllocationFailure
           expr: >-
             sum by (pool, reason) (increase(metallb_allocator_addresses_errors_total[5m])) > 0
+          {{- with dig "MetalLBIPAllocationFailure" "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBIPAllocationFailure" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"No address could be allocated: {{ $labels.reason }}"` }}
             description: {{ `"The pool is {{ $labels.pool }}, which is empty if several pools are affected. The events name the Services. Run this first: kubectl get events -A --field-selector reason=AllocationFailed"` }}
@@ -126,9 +146,11 @@ spec:
         - alert: MetalLBPoolsVanished
           expr: >-
             max(metallb_allocator_holding_bool) == 1
-          for: 1m
+          {{- with dig "MetalLBPoolsVanished" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBPoolsVanished" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"All address pools are gone; Services keep their addresses"` }}
             description: {{ `"No new addresses are allocated. Apply the IPAddressPools again: nothing changes for existing Services. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -140,9 +162,11 @@ spec:
         - alert: MetalLBServiceNotAnnounced
           expr: >-
             label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-          for: 5m
+          {{- with dig "MetalLBServiceNotAnnounced" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBServiceNotAnnounced" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"No node announces the address of {{ $labels.service }}"` }}
             description: {{ `"The Service has no ready endpoint, no advertisement or no eligible node. The command shows which. Run this first: metallb explain --namespace ` }}{{ $.Release.Namespace }}{{ ` {{ $labels.service }}"` }}
@@ -152,9 +176,11 @@ spec:
         - alert: MetalLBServiceDown
           expr: >-
             max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-          for: 5m
+          {{- with dig "MetalLBServiceDown" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBServiceDown" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.service }} is announced, but clients do not reach it"` }}
             description: {{ `"The command checks the Service step by step, and names the cause. Run this first: metallb explain --namespace ` }}{{ $.Release.Namespace }}{{ ` --probe {{ $labels.service }}"` }}
@@ -164,9 +190,11 @@ spec:
         - alert: MetalLBLinkFull
           expr: >-
             max by (node, interface, ip, service) (metallb_controller_full_link_address_bits_per_second) or on (node, interface) max by (node, interface) (metallb_controller_full_link_bits_per_second)
-          for: 1m
+          {{- with dig "MetalLBLinkFull" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBLinkFull" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.interface }} of {{ $labels.node }} loses packets while {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s"` }}
             description: {{ `"Services on this link lose requests. The link is full, or its cable is faulty. The command says what was measured, and what to check. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -176,9 +204,11 @@ spec:
         - alert: MetalLBTwoAnnouncers
           expr: >-
             count by (ip) (max by (ip, node) (metallb_speaker_announced{protocol="layer2"})) > 1
-          for: 1m
+          {{- with dig "MetalLBTwoAnnouncers" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBTwoAnnouncers" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $value }} nodes announce {{ $labels.ip }} in layer 2"` }}
             description: {{ `"Their speakers do not see each other. Check the network between these nodes. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -188,8 +218,11 @@ spec:
         - alert: MetalLBAddressConflict
           expr: >-
             max by (ip, node) (metallb_speaker_address_conflicts) > 0
+          {{- with dig "MetalLBAddressConflict" "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBAddressConflict" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Another host uses {{ $labels.ip }}"` }}
             description: {{ `"The speaker on {{ $labels.node }} has detected that host. The command shows the host's MAC address. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -199,8 +232,11 @@ spec:
         - alert: MetalLBNodeNotDelivering
           expr: >-
             max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0
+          {{- with dig "MetalLBNodeNotDelivering" "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBNodeNotDelivering" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Node {{ $labels.node }} does not deliver traffic"` }}
             description: {{ `"SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -210,8 +246,11 @@ spec:
         - alert: MetalLBAnnouncersUnsteady
           expr: >-
             sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))
+          {{- with dig "MetalLBAnnouncersUnsteady" "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBAnnouncersUnsteady" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Addresses moved between nodes more than three times in half an hour"` }}
             description: {{ `"Nodes fail repeatedly, or the network drops packets between speakers. The events show which addresses have moved to which nodes. Run this first: kubectl get events -A --field-selector reason=nodeAssigned"` }}
@@ -221,9 +260,11 @@ spec:
         - alert: MetalLBHighARPTraffic
           expr: >-
             sum by (ip, node) (rate(metallb_layer2_requests_received_total[1m])) > 100
-          for: 3m
+          {{- with dig "MetalLBHighARPTraffic" "for" "3m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBHighARPTraffic" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.node }} gets more than 100 ARP requests a second for {{ $labels.ip }}"` }}
             description: {{ `"The cause can be a scan, a loop in the network, or a host that does not get the answers. On that node, the command shows the senders. Run this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"` }}
@@ -233,9 +274,11 @@ spec:
         - alert: MetalLBARPResponseFailure
           expr: >-
             sum by (ip, node) (rate(metallb_layer2_responses_sent_total[1m])) < 0.5 * sum by (ip, node) (rate(metallb_layer2_requests_received_total[1m]))
-          for: 2m
+          {{- with dig "MetalLBARPResponseFailure" "for" "2m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBARPResponseFailure" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.node }} answers less than half of the ARP requests for {{ $labels.ip }}"` }}
             description: {{ `"The interface may be down, or sending fails. On that node, the command shows the requests and the answers. Run this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"` }}
@@ -247,8 +290,11 @@ spec:
         - alert: MetalLBBGPFlapping
           expr: >-
             changes(metallb_bgp_session_up[15m]) > 4
+          {{- with dig "MetalLBBGPFlapping" "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBBGPFlapping" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The BGP session of {{ $labels.instance }} with {{ $labels.peer }} is flapping"` }}
             description: {{ `"The session has changed {{ $value }} times in 15 minutes. The speaker's log says why it ended each time. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
@@ -258,9 +304,11 @@ spec:
         - alert: MetalLBBGPNothingAnnounced
           expr: >-
             metallb_bgp_announced_prefixes_total == 0 and metallb_bgp_session_up == 1 and on () count(metallb_speaker_announced{protocol="bgp"}) > 0
-          for: 15m
+          {{- with dig "MetalLBBGPNothingAnnounced" "for" "15m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: info
+            {{- merge (pick (get $overrides "MetalLBBGPNothingAnnounced" | default dict) "severity") (dict "severity" "info") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} announces no prefix to {{ $labels.peer }}"` }}
             description: {{ `"Other peers receive routes, as the command shows. This is intended if advertisements select peers, or if all local endpoints are on other nodes. Run this first: kubectl get servicebgpstatuses -A -o custom-columns=NODE:.status.node,SERVICE:.status.serviceName,PEERS:.status.peers"` }}
@@ -270,9 +318,11 @@ spec:
         - alert: MetalLBBFDSessionDown
           expr: >-
             metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
-          for: 1m
+          {{- with dig "MetalLBBFDSessionDown" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBBFDSessionDown" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The BFD session of {{ $labels.instance }} with {{ $labels.peer }} is down"` }}
             description: {{ `"The BGP session can be up without BFD, but the router then notices a failure of this node only after the hold time. The command shows both states. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -282,8 +332,11 @@ spec:
         - alert: MetalLBBFDFlapping
           expr: >-
             increase(metallb_bfd_session_down_events[15m]) > 3
+          {{- with dig "MetalLBBFDFlapping" "for" "" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBBFDFlapping" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The BFD session of {{ $labels.instance }} with {{ $labels.peer }} is flapping"` }}
             description: {{ `"The intervals may be too short for the network or for the router's CPU. The speaker's log has each change. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
@@ -295,9 +348,11 @@ spec:
         - alert: MetalLBControllerAbsent
           expr: >-
             absent(metallb_controller_services_pending)
-          for: 5m
+          {{- with dig "MetalLBControllerAbsent" "for" "5m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: critical
+            {{- merge (pick (get $overrides "MetalLBControllerAbsent" | default dict) "severity") (dict "severity" "critical") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Prometheus finds no controller"` }}
             description: {{ `"If no controller runs, new Services get no address. If one runs, check how Prometheus finds it. Alerts about pools cannot fire. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o wide"` }}
@@ -307,9 +362,11 @@ spec:
         - alert: MetalLBSpeakerMissing
           expr: >-
             max(metallb_controller_speakers{answers="false"}) - max(metallb_controller_speakers_switched_off) > 0
-          for: 5m
+          {{- with dig "MetalLBSpeakerMissing" "for" "5m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBSpeakerMissing" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The controller cannot reach {{ $value }} speakers"` }}
             description: {{ `"The command names their nodes. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -319,9 +376,11 @@ spec:
         - alert: MetalLBMembersDisagree
           expr: >-
             max(metallb_speaker_members{state="alive"}) - min(metallb_speaker_members{state="alive"}) > 0
-          for: 5m
+          {{- with dig "MetalLBMembersDisagree" "for" "5m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBMembersDisagree" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Speakers disagree about which of them are alive"` }}
             description: {{ `"Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between some nodes. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -331,9 +390,11 @@ spec:
         - alert: MetalLBCachedState
           expr: >-
             metallb_k8s_client_cached_state_bool == 1
-          for: 5m
+          {{- with dig "MetalLBCachedState" "for" "5m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBCachedState" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} has had no connection to the API server for five minutes"` }}
             description: {{ `"Announcements continue, but changes of Services and endpoints are not applied. The Pod's log has the error. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
@@ -343,9 +404,11 @@ spec:
         - alert: MetalLBForbidden
           expr: >-
             metallb_k8s_client_forbidden == 1
-          for: 5m
+          {{- with dig "MetalLBForbidden" "for" "5m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBForbidden" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} may not {{ $labels.verb }} {{ $labels.resource }}"` }}
             description: {{ `"Apply the ClusterRoles and Roles of this version. The Pod's log says what does not work. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
@@ -355,9 +418,11 @@ spec:
         - alert: MetalLBCertificateEnds
           expr: >-
             min by (instance, use) (metallb_tls_certificate_not_after_seconds) - time() < 14 * 86400
-          for: 1h
+          {{- with dig "MetalLBCertificateEnds" "for" "1h" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBCertificateEnds" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"` }}
             description: {{ `"Renew the certificate in the folder of the flag --*-cert-dir. Those that MetalLB creates renew themselves. The command shows which Pod has this address. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o wide"` }}
@@ -367,9 +432,11 @@ spec:
         - alert: MetalLBSafeMode
           expr: >-
             max(metallb_controller_safe_mode) == 1
-          for: 1m
+          {{- with dig "MetalLBSafeMode" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBSafeMode" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"Safe mode is on"` }}
             description: {{ `"The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -379,9 +446,11 @@ spec:
         - alert: MetalLBFeatureStopped
           expr: >-
             metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m]) > 1.5
-          for: 1m
+          {{- with dig "MetalLBFeatureStopped" "for" "1m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBFeatureStopped" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"A bug has stopped the optional feature {{ $labels.feature }} in {{ or $labels.pod $labels.instance }}"` }}
             description: {{ `"Addresses are still allocated and announced, and the feature starts again after a pause. Please report the bug with the stack trace from the Pod's log. The command names the node. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
@@ -391,9 +460,11 @@ spec:
         - alert: MetalLBVersionSkew
           expr: >-
             count(count by (version) (metallb_build_info)) > 1
-          for: 30m
+          {{- with dig "MetalLBVersionSkew" "for" "30m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: info
+            {{- merge (pick (get $overrides "MetalLBVersionSkew" | default dict) "severity") (dict "severity" "info") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"{{ $value }} versions are running"` }}
             description: {{ `"This is normal during an upgrade. The command shows which Pods still run the old image. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o 'custom-columns=POD:.metadata.name,IMAGE:.spec.containers[*].image'"` }}
@@ -403,9 +474,11 @@ spec:
         - alert: MetalLBEventLoopLag
           expr: >-
             metallb_event_loop_lag_seconds > 1
-          for: 5m
+          {{- with dig "MetalLBEventLoopLag" "for" "5m" $overrides }}
+          for: {{ . }}
+          {{- end }}
           labels:
-            severity: warning
+            {{- merge (pick (get $overrides "MetalLBEventLoopLag" | default dict) "severity") (dict "severity" "warning") $common | toYaml | nindent 12 }}
           annotations:
             summary: {{ `"The main thread of {{ $labels.instance }} is delayed"` }}
             description: {{ `"The delay is {{ $value | humanizeDuration }}. The node may be short of CPU time. Otherwise, please report a bug. The command shows the node of the Pod that has this address. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o wide"` }}

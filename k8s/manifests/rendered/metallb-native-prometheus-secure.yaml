@@ -3127,6 +3127,7 @@ spec:
       expr: metallb_k8s_client_config_stale_bool == 1
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBConfigNotLoaded
       annotations:
@@ -3138,6 +3139,7 @@ spec:
       expr: metallb_k8s_client_config_loaded_bool == 0
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBAddressPoolExhausted
       annotations:
@@ -3150,6 +3152,7 @@ spec:
         (metallb_allocator_addresses_total)
       for: 1m
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBAddressPoolUsage75Percent
       annotations:
@@ -3160,6 +3163,7 @@ spec:
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool)
         (metallb_allocator_addresses_total) * 100 > 75
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBAddressPoolUsage85Percent
       annotations:
@@ -3170,6 +3174,7 @@ spec:
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool)
         (metallb_allocator_addresses_total) * 100 > 85
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBAddressPoolUsage95Percent
       annotations:
@@ -3180,6 +3185,7 @@ spec:
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool)
         (metallb_allocator_addresses_total) * 100 > 95
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBBGPSessionDown
       annotations:
@@ -3191,6 +3197,7 @@ spec:
       expr: metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
       for: 1m
       labels:
+        namespace: metallb-system
         severity: critical
   - name: metallb.allocation
     rules:
@@ -3204,6 +3211,7 @@ spec:
       expr: max by (reason) (metallb_controller_helm_values_unapplied) == 1
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBServicePending
       annotations:
@@ -3214,6 +3222,7 @@ spec:
       expr: max(metallb_controller_service_pending_oldest_seconds) > 300
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBIPAllocationFailure
       annotations:
@@ -3225,6 +3234,7 @@ spec:
       expr: sum by (pool, reason) (increase(metallb_allocator_addresses_errors_total[5m]))
         > 0
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBPoolsVanished
       annotations:
@@ -3236,6 +3246,7 @@ spec:
       expr: max(metallb_allocator_holding_bool) == 1
       for: 1m
       labels:
+        namespace: metallb-system
         severity: critical
   - name: metallb.announcement
     rules:
@@ -3249,9 +3260,10 @@ spec:
       expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total)
         > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced
         unless on (service) metallb_controller_service_phase
-      for: 5m
+      for: 1m
       labels:
-        severity: warning
+        namespace: metallb-system
+        severity: critical
     - alert: MetalLBServiceDown
       annotations:
         description: 'The command checks the Service step by step, and names the cause.
@@ -3261,9 +3273,10 @@ spec:
         summary: '{{ $labels.service }} is announced, but clients do not reach it'
       expr: max by (service) (metallb_controller_service_health{health="down"}) and
         on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-      for: 5m
+      for: 1m
       labels:
-        severity: warning
+        namespace: metallb-system
+        severity: critical
     - alert: MetalLBLinkFull
       annotations:
         description: 'Services on this link lose requests. The link is full, or its
@@ -3277,6 +3290,7 @@ spec:
         or on (node, interface) max by (node, interface) (metallb_controller_full_link_bits_per_second)
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBTwoAnnouncers
       annotations:
@@ -3288,6 +3302,7 @@ spec:
         > 1
       for: 1m
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBAddressConflict
       annotations:
@@ -3298,6 +3313,7 @@ spec:
         summary: Another host uses {{ $labels.ip }}
       expr: max by (ip, node) (metallb_speaker_address_conflicts) > 0
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBNodeNotDelivering
       annotations:
@@ -3310,6 +3326,7 @@ spec:
       expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) >
         0
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBAnnouncersUnsteady
       annotations:
@@ -3321,6 +3338,7 @@ spec:
       expr: sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count
         by (ip) (metallb_speaker_announced{protocol="layer2"}))
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBHighARPTraffic
       annotations:
@@ -3334,6 +3352,7 @@ spec:
         100
       for: 3m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBARPResponseFailure
       annotations:
@@ -3347,6 +3366,7 @@ spec:
         * sum by (ip, node) (rate(metallb_layer2_requests_received_total[1m]))
       for: 2m
       labels:
+        namespace: metallb-system
         severity: critical
   - name: metallb.sessions
     rules:
@@ -3360,6 +3380,7 @@ spec:
           is flapping
       expr: changes(metallb_bgp_session_up[15m]) > 4
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBBGPNothingAnnounced
       annotations:
@@ -3372,6 +3393,7 @@ spec:
         1 and on () count(metallb_speaker_announced{protocol="bgp"}) > 0
       for: 15m
       labels:
+        namespace: metallb-system
         severity: info
     - alert: MetalLBBFDSessionDown
       annotations:
@@ -3384,6 +3406,7 @@ spec:
       expr: metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
       for: 1m
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBBFDFlapping
       annotations:
@@ -3395,6 +3418,7 @@ spec:
           is flapping
       expr: increase(metallb_bfd_session_down_events[15m]) > 3
       labels:
+        namespace: metallb-system
         severity: warning
   - name: metallb.health
     rules:
@@ -3408,6 +3432,7 @@ spec:
       expr: absent(metallb_controller_services_pending)
       for: 5m
       labels:
+        namespace: metallb-system
         severity: critical
     - alert: MetalLBSpeakerMissing
       annotations:
@@ -3419,6 +3444,7 @@ spec:
         > 0
       for: 5m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBMembersDisagree
       annotations:
@@ -3430,6 +3456,7 @@ spec:
         > 0
       for: 5m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBCachedState
       annotations:
@@ -3442,6 +3469,7 @@ spec:
       expr: metallb_k8s_client_cached_state_bool == 1
       for: 5m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBForbidden
       annotations:
@@ -3454,6 +3482,7 @@ spec:
       expr: metallb_k8s_client_forbidden == 1
       for: 5m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBCertificateEnds
       annotations:
@@ -3468,6 +3497,7 @@ spec:
         < 14 * 86400
       for: 1h
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBSafeMode
       annotations:
@@ -3479,6 +3509,7 @@ spec:
       expr: max(metallb_controller_safe_mode) == 1
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBFeatureStopped
       annotations:
@@ -3493,6 +3524,7 @@ spec:
         > 1.5
       for: 1m
       labels:
+        namespace: metallb-system
         severity: warning
     - alert: MetalLBVersionSkew
       annotations:
@@ -3504,6 +3536,7 @@ spec:
       expr: count(count by (version) (metallb_build_info)) > 1
       for: 30m
       labels:
+        namespace: metallb-system
         severity: info
     - alert: MetalLBEventLoopLag
       annotations:
@@ -3516,6 +3549,7 @@ spec:
       expr: metallb_event_loop_lag_seconds > 1
       for: 5m
       labels:
+        namespace: metallb-system
         severity: warning
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -7,6 +7,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }}: 설정 오브젝트가 거부되었습니다"
           description: "나머지 오브젝트는 적용되어 있습니다. 명령이 거부된 오브젝트와 이유를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -16,6 +17,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }}: 설정을 읽지 못했습니다"
           description: "API 서버가 응답하지 않거나 접근을 거부합니다. 오류는 파드 로그에 있습니다. 먼저 실행할 명령: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -25,6 +27,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "풀 {{ $labels.pool }}: 남은 주소가 없습니다"
           description: "이 풀을 요청하는 다음 서비스는 주소를 받지 못합니다. 범위를 추가하거나 풀을 새로 만드세요. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -33,6 +36,7 @@ groups:
         expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool) (metallb_allocator_addresses_total) * 100 > 75
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "풀 {{ $labels.pool }}: 주소의 75% 넘게 사용 중입니다"
           description: '주소의 {{ printf "%.0f" $value }} %를 사용 중입니다. 범위를 추가하거나 풀을 새로 만드세요. 먼저 실행할 명령: metallb status --namespace metallb-system'
@@ -41,6 +45,7 @@ groups:
         expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool) (metallb_allocator_addresses_total) * 100 > 85
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "풀 {{ $labels.pool }}: 주소의 85% 넘게 사용 중입니다"
           description: '주소의 {{ printf "%.0f" $value }} %를 사용 중입니다. 범위를 추가하거나 풀을 새로 만드세요. 먼저 실행할 명령: metallb status --namespace metallb-system'
@@ -49,6 +54,7 @@ groups:
         expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool) (metallb_allocator_addresses_total) * 100 > 95
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "풀 {{ $labels.pool }}: 주소의 95% 넘게 사용 중입니다"
           description: '주소의 {{ printf "%.0f" $value }} %를 사용 중입니다. 범위를 추가하거나 풀을 새로 만드세요. 먼저 실행할 명령: metallb status --namespace metallb-system'
@@ -58,6 +64,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} ↔ {{ $labels.peer }}: BGP 세션이 끊겼습니다"
           description: "명령이 세션의 마지막 오류를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -69,6 +76,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: 풀, 광고 설정 또는 피어가 Helm 값과 다릅니다({{ $labels.reason }})
           description: "이전 오브젝트가 그대로 적용됩니다. 명령이 해당 오브젝트와 이유를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -78,6 +86,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: 5분 넘게 주소를 기다리는 서비스가 있습니다
           description: "명령이 해당 서비스와 이유를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -86,6 +95,7 @@ groups:
         expr: sum by (pool, reason) (increase(metallb_allocator_addresses_errors_total[5m])) > 0
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "주소를 할당하지 못했습니다: {{ $labels.reason }}"
           description: "풀: {{ $labels.pool }}(여러 풀이면 비어 있음). 해당 서비스는 이벤트에 나옵니다. 먼저 실행할 명령: kubectl get events -A --field-selector reason=AllocationFailed"
@@ -95,6 +105,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: 주소 풀이 모두 없어졌습니다. 서비스의 주소는 유지됩니다
           description: "새 주소는 할당되지 않습니다. IPAddressPool을 다시 적용하세요. 기존 서비스에는 영향이 없습니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -103,18 +114,20 @@ groups:
     rules:
       - alert: MetalLBServiceNotAnnounced
         expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-        for: 5m
+        for: 1m
         labels:
-          severity: warning
+          severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.service }}: 주소를 광고하는 노드가 없습니다"
           description: "준비된 엔드포인트, 광고 설정, 광고할 수 있는 노드 중 하나가 없습니다. 명령이 어느 것인지 보여 줍니다. 먼저 실행할 명령: metallb explain --namespace metallb-system {{ $labels.service }}"
           runbook_url: docs/ko/troubleshooting.md
       - alert: MetalLBServiceDown
         expr: max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-        for: 5m
+        for: 1m
         labels:
-          severity: warning
+          severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.service }}: 광고 중이지만 클라이언트가 접근할 수 없습니다"
           description: "명령이 서비스를 단계별로 점검하고 원인을 알려 줍니다. 먼저 실행할 명령: metallb explain --namespace metallb-system --probe {{ $labels.service }}"
@@ -124,6 +137,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.node }} 노드의 {{ $labels.interface }} 인터페이스가 패킷을 잃습니다. {{ if $labels.ip }}{{ $labels.ip }}({{ $labels.service }}) 주소{{ else }}카드{{ end }}의 전송률은 {{ humanize $value }}bit/s입니다"
           description: "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 링크가 포화되었거나 케이블이 불량입니다. 명령이 측정한 값과 확인할 곳을 알려 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -133,6 +147,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 레이어 2로 광고합니다"
           description: "스피커가 서로를 보지 못하고 있습니다. 두 노드 사이의 네트워크를 확인하세요. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -141,6 +156,7 @@ groups:
         expr: max by (ip, node) (metallb_speaker_address_conflicts) > 0
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.ip }}: 다른 호스트가 이 주소를 쓰고 있습니다"
           description: "감지한 노드: {{ $labels.node }}. 명령이 상대의 MAC 주소를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -149,6 +165,7 @@ groups:
         expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "노드 {{ $labels.node }}: 트래픽을 전달하지 못합니다"
           description: "{{ $labels.ip }}의 {{ $labels.port }} 포트(서비스 {{ $labels.service }})로 보낸 SYN에 이 노드를 거칠 때만 응답이 없습니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -157,6 +174,7 @@ groups:
         expr: sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: 30분 동안 주소가 세 번 넘게 노드를 옮겼습니다
           description: "노드 장애가 반복되거나 스피커 사이의 패킷이 유실되고 있습니다. 어느 주소가 어느 노드로 이동했는지는 이벤트에 나옵니다. 먼저 실행할 명령: kubectl get events -A --field-selector reason=nodeAssigned"
@@ -166,6 +184,7 @@ groups:
         for: 3m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "노드 {{ $labels.node }}: {{ $labels.ip }}에 대한 ARP 요청이 초당 100건을 넘습니다"
           description: "스캔, 네트워크 루프, 응답을 받지 못하는 호스트 등이 원인일 수 있습니다. 그 노드에서 명령을 실행하면 송신자가 보입니다. 먼저 실행할 명령: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"
@@ -175,6 +194,7 @@ groups:
         for: 2m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "노드 {{ $labels.node }}: {{ $labels.ip }}에 대한 ARP 요청의 절반도 응답하지 못합니다"
           description: "인터페이스가 내려갔거나 전송이 실패하고 있을 수 있습니다. 그 노드에서 명령을 실행하면 요청과 응답이 보입니다. 먼저 실행할 명령: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"
@@ -185,6 +205,7 @@ groups:
         expr: changes(metallb_bgp_session_up[15m]) > 4
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} ↔ {{ $labels.peer }}: BGP 세션이 끊겼다 연결되기를 반복합니다"
           description: "15분 동안 {{ $value }}번 바뀌었습니다. 세션이 끊긴 이유는 스피커 로그에 매번 기록됩니다. 먼저 실행할 명령: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -194,6 +215,7 @@ groups:
         for: 15m
         labels:
           severity: info
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} → {{ $labels.peer }}: 광고하는 프리픽스가 없습니다"
           description: "명령에 나오듯이 다른 피어에는 광고하고 있습니다. 광고 설정에 피어가 지정되어 있거나 엔드포인트가 다른 노드에만 있다면 정상입니다. 먼저 실행할 명령: kubectl get servicebgpstatuses -A -o custom-columns=NODE:.status.node,SERVICE:.status.serviceName,PEERS:.status.peers"
@@ -203,6 +225,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} ↔ {{ $labels.peer }}: BFD 세션이 끊겼습니다"
           description: "BFD 없이도 BGP 세션은 연결될 수 있지만, 그러면 라우터는 홀드 타임이 지나야 이 노드의 장애를 알아차립니다. 명령이 두 세션의 상태를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -211,6 +234,7 @@ groups:
         expr: increase(metallb_bfd_session_down_events[15m]) > 3
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} ↔ {{ $labels.peer }}: BFD 세션이 끊겼다 연결되기를 반복합니다"
           description: "네트워크나 라우터 CPU에 비해 간격이 너무 짧을 수 있습니다. 상태 변화는 스피커 로그에 매번 기록됩니다. 먼저 실행할 명령: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -222,6 +246,7 @@ groups:
         for: 5m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: Prometheus가 컨트롤러를 찾지 못합니다
           description: "컨트롤러가 실행 중이 아니면 새 서비스가 주소를 받지 못합니다. 실행 중이라면 Prometheus의 대상 설정을 확인하세요. 풀에 관한 알림도 울리지 않습니다. 먼저 실행할 명령: kubectl get pods -n metallb-system -l app=metallb -o wide"
@@ -231,6 +256,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: 스피커 {{ $value }}개가 컨트롤러에 응답하지 않습니다
           description: "명령이 해당 노드를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -240,6 +266,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: 스피커마다 정상이라고 보는 멤버가 다릅니다
           description: "일부 노드 사이에 7946 포트(TCP, UDP)나 7947 포트(UDP)가 막혀 있을 수 있습니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -249,6 +276,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }}: 5분 동안 API 서버에 연결하지 못했습니다"
           description: "광고는 계속되지만 서비스와 엔드포인트의 변경이 반영되지 않습니다. 오류는 파드 로그에 있습니다. 먼저 실행할 명령: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -258,6 +286,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.verb }} {{ $labels.resource }} 권한이 없습니다"
           description: "이 버전의 ClusterRole과 Role을 적용하세요. 어떤 기능이 동작하지 않는지는 파드 로그에 있습니다. 먼저 실행할 명령: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -267,6 +296,7 @@ groups:
         for: 1h
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다"
           description: "--*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다. 명령이 이 주소를 쓰는 파드를 보여 줍니다. 먼저 실행할 명령: kubectl get pods -n metallb-system -l app=metallb -o wide"
@@ -276,6 +306,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: 안전 모드가 켜져 있습니다
           description: "점검과 자동 조치가 꺼져 있으며 장애 조치에 약 5초가 걸립니다. 안전 모드를 끝내려면 metallb-safe-mode 컨피그맵을 삭제하세요. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -285,6 +316,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ or $labels.pod $labels.instance }}: {{ $labels.feature }} 부가 기능이 버그로 중지되었습니다"
           description: "주소 할당과 광고는 계속되며 기능은 잠시 뒤 다시 시작됩니다. 파드 로그의 스택 트레이스와 함께 버그를 제보해 주세요. 명령이 해당 노드를 보여 줍니다. 먼저 실행할 명령: metallb status --namespace metallb-system"
@@ -294,6 +326,7 @@ groups:
         for: 30m
         labels:
           severity: info
+          namespace: metallb-system
         annotations:
           summary: 버전 {{ $value }}개가 실행 중입니다
           description: "업그레이드 중에는 정상입니다. 명령이 아직 이전 이미지로 실행 중인 파드를 보여 줍니다. 먼저 실행할 명령: kubectl get pods -n metallb-system -l app=metallb -o 'custom-columns=POD:.metadata.name,IMAGE:.spec.containers[*].image'"
@@ -303,6 +336,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }}: 메인 스레드가 지연되고 있습니다"
           description: "지연 시간: {{ $value | humanizeDuration }}. 노드의 CPU가 부족할 수 있습니다. 그렇지 않다면 버그로 신고해 주세요. 명령이 이 주소를 쓰는 파드의 노드를 보여 줍니다. 먼저 실행할 명령: kubectl get pods -n metallb-system -l app=metallb -o wide"

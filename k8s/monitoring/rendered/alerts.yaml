@@ -7,6 +7,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} rejects an object of the configuration"
           description: "All other objects are in effect. The command names the object and the reason. Run this first: metallb status --namespace metallb-system"
@@ -16,6 +17,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} has not loaded the configuration"
           description: "The API server does not answer or denies access. The Pod's log has the error. Run this first: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -25,6 +27,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: Pool {{ $labels.pool }} has no free address
           description: "The next Service that requests an address from it stays pending. Add a range or another pool. Run this first: metallb status --namespace metallb-system"
@@ -33,6 +36,7 @@ groups:
         expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool) (metallb_allocator_addresses_total) * 100 > 75
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: Pool {{ $labels.pool }} is more than 75 % full
           description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add a range or another pool. Run this first: metallb status --namespace metallb-system'
@@ -41,6 +45,7 @@ groups:
         expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool) (metallb_allocator_addresses_total) * 100 > 85
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: Pool {{ $labels.pool }} is more than 85 % full
           description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add a range or another pool. Run this first: metallb status --namespace metallb-system'
@@ -49,6 +54,7 @@ groups:
         expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool) (metallb_allocator_addresses_total) * 100 > 95
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: Pool {{ $labels.pool }} is more than 95 % full
           description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add a range or another pool. Run this first: metallb status --namespace metallb-system'
@@ -58,6 +64,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: The BGP session of {{ $labels.instance }} with {{ $labels.peer }} is down
           description: "The command shows the session's last error. Run this first: metallb status --namespace metallb-system"
@@ -69,6 +76,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: Pools, advertisements or peers differ from the Helm values ({{ $labels.reason }})
           description: "The previous objects stay in effect. The command names the object and the reason. Run this first: metallb status --namespace metallb-system"
@@ -78,6 +86,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: A Service has been waiting for an address for more than five minutes
           description: "The command names the Service and the reason. Run this first: metallb status --namespace metallb-system"
@@ -86,6 +95,7 @@ groups:
         expr: sum by (pool, reason) (increase(metallb_allocator_addresses_errors_total[5m])) > 0
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "No address could be allocated: {{ $labels.reason }}"
           description: "The pool is {{ $labels.pool }}, which is empty if several pools are affected. The events name the Services. Run this first: kubectl get events -A --field-selector reason=AllocationFailed"
@@ -95,6 +105,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: All address pools are gone; Services keep their addresses
           description: "No new addresses are allocated. Apply the IPAddressPools again: nothing changes for existing Services. Run this first: metallb status --namespace metallb-system"
@@ -103,18 +114,20 @@ groups:
     rules:
       - alert: MetalLBServiceNotAnnounced
         expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-        for: 5m
+        for: 1m
         labels:
-          severity: warning
+          severity: critical
+          namespace: metallb-system
         annotations:
           summary: No node announces the address of {{ $labels.service }}
           description: "The Service has no ready endpoint, no advertisement or no eligible node. The command shows which. Run this first: metallb explain --namespace metallb-system {{ $labels.service }}"
           runbook_url: docs/troubleshooting.md
       - alert: MetalLBServiceDown
         expr: max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
-        for: 5m
+        for: 1m
         labels:
-          severity: warning
+          severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.service }} is announced, but clients do not reach it"
           description: "The command checks the Service step by step, and names the cause. Run this first: metallb explain --namespace metallb-system --probe {{ $labels.service }}"
@@ -124,6 +137,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.interface }} of {{ $labels.node }} loses packets while {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s"
           description: "Services on this link lose requests. The link is full, or its cable is faulty. The command says what was measured, and what to check. Run this first: metallb status --namespace metallb-system"
@@ -133,6 +147,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $value }} nodes announce {{ $labels.ip }} in layer 2"
           description: "Their speakers do not see each other. Check the network between these nodes. Run this first: metallb status --namespace metallb-system"
@@ -141,6 +156,7 @@ groups:
         expr: max by (ip, node) (metallb_speaker_address_conflicts) > 0
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: Another host uses {{ $labels.ip }}
           description: "The speaker on {{ $labels.node }} has detected that host. The command shows the host's MAC address. Run this first: metallb status --namespace metallb-system"
@@ -149,6 +165,7 @@ groups:
         expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: Node {{ $labels.node }} does not deliver traffic
           description: "SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy. Run this first: metallb status --namespace metallb-system"
@@ -157,6 +174,7 @@ groups:
         expr: sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: Addresses moved between nodes more than three times in half an hour
           description: "Nodes fail repeatedly, or the network drops packets between speakers. The events show which addresses have moved to which nodes. Run this first: kubectl get events -A --field-selector reason=nodeAssigned"
@@ -166,6 +184,7 @@ groups:
         for: 3m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.node }} gets more than 100 ARP requests a second for {{ $labels.ip }}"
           description: "The cause can be a scan, a loop in the network, or a host that does not get the answers. On that node, the command shows the senders. Run this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"
@@ -175,6 +194,7 @@ groups:
         for: 2m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.node }} answers less than half of the ARP requests for {{ $labels.ip }}"
           description: "The interface may be down, or sending fails. On that node, the command shows the requests and the answers. Run this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"
@@ -185,6 +205,7 @@ groups:
         expr: changes(metallb_bgp_session_up[15m]) > 4
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: The BGP session of {{ $labels.instance }} with {{ $labels.peer }} is flapping
           description: "The session has changed {{ $value }} times in 15 minutes. The speaker's log says why it ended each time. Run this first: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -194,6 +215,7 @@ groups:
         for: 15m
         labels:
           severity: info
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} announces no prefix to {{ $labels.peer }}"
           description: "Other peers receive routes, as the command shows. This is intended if advertisements select peers, or if all local endpoints are on other nodes. Run this first: kubectl get servicebgpstatuses -A -o custom-columns=NODE:.status.node,SERVICE:.status.serviceName,PEERS:.status.peers"
@@ -203,6 +225,7 @@ groups:
         for: 1m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: The BFD session of {{ $labels.instance }} with {{ $labels.peer }} is down
           description: "The BGP session can be up without BFD, but the router then notices a failure of this node only after the hold time. The command shows both states. Run this first: metallb status --namespace metallb-system"
@@ -211,6 +234,7 @@ groups:
         expr: increase(metallb_bfd_session_down_events[15m]) > 3
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: The BFD session of {{ $labels.instance }} with {{ $labels.peer }} is flapping
           description: "The intervals may be too short for the network or for the router's CPU. The speaker's log has each change. Run this first: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -222,6 +246,7 @@ groups:
         for: 5m
         labels:
           severity: critical
+          namespace: metallb-system
         annotations:
           summary: Prometheus finds no controller
           description: "If no controller runs, new Services get no address. If one runs, check how Prometheus finds it. Alerts about pools cannot fire. Run this first: kubectl get pods -n metallb-system -l app=metallb -o wide"
@@ -231,6 +256,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: The controller cannot reach {{ $value }} speakers
           description: "The command names their nodes. Run this first: metallb status --namespace metallb-system"
@@ -240,6 +266,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: Speakers disagree about which of them are alive
           description: "Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between some nodes. Run this first: metallb status --namespace metallb-system"
@@ -249,6 +276,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} has had no connection to the API server for five minutes"
           description: "Announcements continue, but changes of Services and endpoints are not applied. The Pod's log has the error. Run this first: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -258,6 +286,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: "{{ $labels.instance }} may not {{ $labels.verb }} {{ $labels.resource }}"
           description: "Apply the ClusterRoles and Roles of this version. The Pod's log says what does not work. Run this first: kubectl logs -n metallb-system -l app=metallb --prefix --tail=100"
@@ -267,6 +296,7 @@ groups:
         for: 1h
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: "Renew the certificate in the folder of the flag --*-cert-dir. Those that MetalLB creates renew themselves. The command shows which Pod has this address. Run this first: kubectl get pods -n metallb-system -l app=metallb -o wide"
@@ -276,6 +306,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: Safe mode is on
           description: "The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode. Run this first: metallb status --namespace metallb-system"
@@ -285,6 +316,7 @@ groups:
         for: 1m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: A bug has stopped the optional feature {{ $labels.feature }} in {{ or $labels.pod $labels.instance }}
           description: "Addresses are still allocated and announced, and the feature starts again after a pause. Please report the bug with the stack trace from the Pod's log. The command names the node. Run this first: metallb status --namespace metallb-system"
@@ -294,6 +326,7 @@ groups:
         for: 30m
         labels:
           severity: info
+          namespace: metallb-system
         annotations:
           summary: "{{ $value }} versions are running"
           description: "This is normal during an upgrade. The command shows which Pods still run the old image. Run this first: kubectl get pods -n metallb-system -l app=metallb -o 'custom-columns=POD:.metadata.name,IMAGE:.spec.containers[*].image'"
@@ -303,6 +336,7 @@ groups:
         for: 5m
         labels:
           severity: warning
+          namespace: metallb-system
         annotations:
           summary: The main thread of {{ $labels.instance }} is delayed
           description: "The delay is {{ $value | humanizeDuration }}. The node may be short of CPU time. Otherwise, please report a bug. The command shows the node of the Pod that has this address. Run this first: kubectl get pods -n metallb-system -l app=metallb -o wide"

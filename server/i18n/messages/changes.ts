@@ -184,6 +184,7 @@ export const en = {
   "effects.routesOf":
     "Peer {peer} will have {count} route: {changes}.|Peer {peer} will have {count} routes: {changes}.",
   "effects.services": "Affected Services",
+  "preview.inadvisable": "Read the warnings below first",
   "effects.uncertain": "Some effects cannot be predicted",
   "effects.noService": "No Service changes its address or its node",
   "effects.noAddress": "No address",
@@ -422,6 +423,7 @@ export const ko: Record<keyof typeof en, string> = {
   "effects.routes.changed": "보내는 노드나 속성 변경 {count}개",
   "effects.routesOf": "{peer} 피어의 경로는 {count}개가 됩니다: {changes}.",
   "effects.services": "영향을 받는 서비스",
+  "preview.inadvisable": "먼저 아래의 경고를 읽으세요",
   "effects.uncertain": "일부 영향은 예측할 수 없습니다",
   "effects.noService": "주소나 노드가 바뀌는 서비스가 없습니다",
   "effects.noAddress": "주소 없음",

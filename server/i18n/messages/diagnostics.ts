@@ -70,6 +70,17 @@ export const en = {
   "check.oldConfig":
     "MetalLB has been configured by custom resources since 0.13, and no longer reads this ConfigMap. To convert it: metallb convert",
 
+  "notification.started": "metallb-ts: an incident has begun.",
+  "notification.ended": "metallb-ts: the incident has ended.",
+  "notification.test": "metallb-ts: this is a test message. You will be told of incidents here.",
+  "notification.title": "Notifications",
+  "notification.hint":
+    "The controller can post a message to a webhook when an incident begins and when it ends.",
+  "notification.send": "Send a test message",
+  "notification.setUp": "Set up notifications",
+  "notification.accepted": "The webhook has accepted the message.",
+  "notification.failed": "The message was not delivered.",
+  "notification.forbidden": "To send a test message, your account needs permission to create pools.",
   "bundle.title": "Support bundle",
   "bundle.hint":
     "Configuration, Services, events, history and logs in one archive, as far as your account may read them. Secrets are left out and passwords hidden. Look through it before you send it.",
@@ -145,6 +156,16 @@ export const ko: Record<keyof typeof en, string> = {
   "check.oldConfig":
     "MetalLB는 0.13부터 커스텀 리소스로 설정하며 이 ConfigMap은 더 이상 읽지 않습니다. 변환: metallb convert",
 
+  "notification.started": "metallb-ts: 장애가 시작되었습니다.",
+  "notification.ended": "metallb-ts: 장애가 끝났습니다.",
+  "notification.test": "metallb-ts: 테스트 메시지입니다. 장애가 발생하면 이곳으로 알려 드립니다.",
+  "notification.title": "알림 메시지",
+  "notification.hint": "컨트롤러는 장애가 시작될 때와 끝날 때 웹훅으로 메시지를 보낼 수 있습니다.",
+  "notification.send": "테스트 메시지 보내기",
+  "notification.setUp": "알림 메시지 설정하기",
+  "notification.accepted": "웹훅이 메시지를 받았습니다.",
+  "notification.failed": "메시지가 전달되지 않았습니다.",
+  "notification.forbidden": "테스트 메시지를 보내려면 계정에 풀을 만들 권한이 있어야 합니다.",
   "bundle.title": "지원 번들",
   "bundle.hint":
     "이 계정으로 읽을 수 있는 설정, 서비스, 이벤트, 이력, 로그를 파일 하나로 모읍니다. Secret은 제외하고 비밀번호는 가립니다. 보내기 전에 내용을 확인하세요.",

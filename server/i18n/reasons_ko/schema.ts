@@ -47,7 +47,7 @@ export const schemaKo = {
   "setup.peer-gets-pools":
     "BGPAdvertisement에 피어가 지정되어 있지 않으므로 새 라우터는 다음 풀의 경로도 받습니다: {known}",
   "setup.pool-to-peers": "새 풀의 경로는 다음 피어에도 전달됩니다: {peers}",
-  "setup.addresses-used": "노드나 다른 호스트가 다음 주소를 사용합니다: {used}",
+  "setup.addresses-used": "노드나 다른 호스트가 적어도 다음 주소를 사용합니다: {used}",
   "text.service": '"{text}" 값은 서비스 이름이 아닙니다. shop/web처럼 네임스페이스/이름으로 쓰세요',
   "text.foreign-namespace": "이 계정으로 시험할 수 있는 네임스페이스: {namespaces}",
   "metadata.name-taken": '{kind} "{name}" 오브젝트가 이미 있습니다. 다른 이름을 쓰세요',

@@ -22,6 +22,9 @@ import { render, show, showMessage, showRegion } from "../show.tsx";
 const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
 const protocol = v.fallback(v.picklist(["layer2", "bgp"]), "layer2");
 const form = v.object({
+  /** The addresses that the form has suggested. Asking the network for them again would take seconds. */
+  suggested: text,
+
   protocol,
   pool: text,
   addresses: text,
@@ -29,6 +32,8 @@ const form = v.object({
   peerASN: text,
   myASN: text,
 });
+
+type TypedSetup = v.InferOutput<typeof form>;
 
 /** From the range for private use (RFC 6996). */
 const suggestedPeer = { peerAddress: "", myASN: "64512", peerASN: "64513" };
@@ -63,33 +68,34 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
   async function showForm(
     c: PageContext,
     chosen: SetupRequest["protocol"],
-    typed?: SetupRequest,
+    typed?: TypedSetup,
     refused?: Pick<SetupProps, "plan" | "failure">,
   ): Promise<Response> {
     const mayCreate = refused !== undefined || (await setup.mayCreate(tokenOf(c)));
-    const wasLayer2 = chosen === "layer2" || typed?.protocol === "layer2";
-    const suggestion = await setup.suggest({ mayAsk: mayCreate && wasLayer2 && !refused });
-    const suggestedFor = (protocol: SetupRequest["protocol"]): SetupRequest => ({
-      ...{ protocol, pool: suggestion.pool, ...suggestedPeer, ...suggestion.peer },
-      addresses: protocol === "layer2" ? (suggestion.range ?? "") : "",
-    });
-    const suggested = suggestedFor(chosen);
-    const hasOwnAddresses =
-      typed && (typed.protocol === chosen || typed.addresses !== suggestedFor(typed.protocol).addresses);
-    const request = {
-      ...(typed ?? suggested),
+    const isSwitch = typed?.protocol !== chosen;
+    const ownAddresses = typed?.addresses === typed?.suggested ? undefined : typed?.addresses;
+    const mayAsk = mayCreate && chosen === "layer2" && isSwitch && !ownAddresses;
+    const suggestion = await setup.suggest({ mayAsk });
+    const fresh = chosen === "layer2" ? (suggestion.range ?? "") : "";
+    const suggested = typed && !isSwitch ? typed.suggested : fresh;
+    const start = {
       protocol: chosen,
-      addresses: (hasOwnAddresses ? typed : suggested).addresses,
+      pool: suggestion.pool,
+      ...suggestedPeer,
+      ...suggestion.peer,
+      suggested,
     };
-    const isChecked = request.addresses === suggestion.range && !refused;
+    const request = { ...start, ...typed, protocol: chosen, suggested, addresses: ownAddresses ?? suggested };
+    const isUnsaved = !Bun.deepEquals(request, { ...start, addresses: suggested });
+    const isChecked = isSwitch && request.addresses === suggestion.range;
     const check = isChecked ? { used: [], checkedBy: suggestion.checkedBy } : undefined;
-    const props = { request, suggestion, check, mayCreate, isUnsaved: !Bun.deepEquals(request, suggested) };
+    const props = { request, suggestion, check, mayCreate, isUnsaved };
     const view = { title: t("setup.title"), section: "setup", hasInput: true } as const;
     return await show(c, <SetupPage {...props} {...refused} />, { ...view, status: refused && 422 });
   }
 
   /** `confirmed` is the outcome of the preview that the user has seen. */
-  async function previewOrCreate(c: PageContext, typed: SetupRequest, confirmed: unknown): Promise<Response> {
+  async function previewOrCreate(c: PageContext, typed: TypedSetup, confirmed: unknown): Promise<Response> {
     const request = normalized(typed);
     const plan = setup.plan(request);
     if (plan.issues.length > 0 || plan.taken.length > 0)

@@ -63,7 +63,7 @@ function Outcome({ tried }: Pick<PlaygroundProps, "tried">) {
   const { service, exists, backups, routes, sharedWith, warnings } = tried;
   const { namespace, name, addresses, pool, announcers, pending, refusals } = service;
   return (
-    <section aria-labelledby="outcome-title">
+    <section id="outcome" aria-labelledby="outcome-title">
       <div class="title">
         <h2 id="outcome-title">{t("playground.outcome", { service: `${namespace}/${name}` })}</h2>
         {exists ? (

@@ -20,6 +20,8 @@ interface PreviewProps extends Pick<Preview, "effects" | "isIneffective"> {
   isOutdated: boolean;
   isUnchanged?: boolean;
   isDeletion?: boolean;
+  /** The warnings are reasons not to make the change. */
+  isInadvisable?: boolean;
   /** Why the change must be made elsewhere. It replaces the button. */
   obstacle?: Child;
   /** `path` writes the fields, and `previewPath` shows this page again. */
@@ -48,7 +50,8 @@ export function PreviewPage(props: PreviewProps) {
   const notes = effectNotes({ effects, warnings }, services, words);
   const { more, isPartial } = effects;
   const isUncertain = effects.unknown.length > 0;
-  const isHarmful = props.isDeletion || isIneffective || effects.unreachable.length > 0;
+  const isAgainstAdvice = isIneffective || props.isInadvisable;
+  const isHarmful = props.isDeletion || isAgainstAdvice || effects.unreachable.length > 0;
   const unlisted = more + Math.max(0, services.length - rowsMax);
   return (
     <div class="preview">
@@ -62,10 +65,11 @@ export function PreviewPage(props: PreviewProps) {
       <div class="effects">
         <p class="effect">
           {isIneffective ? <Mark tone="critical" word={t("preview.ineffective")} /> : null}
+          {props.isInadvisable ? <Mark tone="warning" word={t("preview.inadvisable")} /> : null}
           <FateCounts services={services} />
           {isPartial ? <Mark tone="warning" word={t("effects.partial")} /> : null}
           {isUncertain ? <Mark tone="warning" word={t("effects.uncertain")} /> : null}
-          {services.length > 0 || isPartial || isIneffective || isUncertain ? null : (
+          {services.length > 0 || isPartial || isAgainstAdvice || isUncertain ? null : (
             <Mark
               tone={notes.length > 0 ? "idle" : "good"}
               word={t(isUnchanged ? "preview.same" : "effects.noService")}
@@ -81,7 +85,7 @@ export function PreviewPage(props: PreviewProps) {
           <RequestId />
           {obstacle || isUnchanged ? null : (
             <button id="confirm" type="submit" class={isHarmful ? "danger" : "primary"}>
-              {isIneffective ? t("action.anyway", { action }) : action}
+              {isAgainstAdvice ? t("action.anyway", { action }) : action}
             </button>
           )}
           {back === undefined ? (

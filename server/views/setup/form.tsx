@@ -12,7 +12,7 @@ import { t, words } from "../reader.ts";
 import { checkedWhileTyping, RangeHint } from "./range_hint.tsx";
 
 export interface SetupProps {
-  request: SetupRequest;
+  request: SetupRequest & { suggested: string };
   mayCreate: boolean;
   /** The request differs from what the form has suggested. */
   isUnsaved: boolean;
@@ -28,7 +28,7 @@ export interface SetupProps {
 export function SetupPage(props: SetupProps) {
   const { request, suggestion, check, mayCreate, isUnsaved, failure } = props;
   const { protocol } = request;
-  const { peerAddress, peerASN, myASN } = request;
+  const { peerAddress, peerASN, myASN, suggested } = request;
   return (
     <div class="setup">
       <Heading title={t("setup.title")} />
@@ -50,7 +50,11 @@ export function SetupPage(props: SetupProps) {
         </fieldset>
         {failure === undefined ? null : <Failure failure={failure} />}
         <HiddenFields
-          fields={protocol === "bgp" ? { protocol } : { protocol, peerAddress, peerASN, myASN }}
+          fields={
+            protocol === "bgp"
+              ? { protocol, suggested }
+              : { protocol, suggested, peerAddress, peerASN, myASN }
+          }
         />
         <Field
           {...props}

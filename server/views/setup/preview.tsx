@@ -20,6 +20,7 @@ export function SetupPreviewPage({ typed, preview, warnings, isOutdated }: Setup
   return (
     <PreviewPage
       {...{ action: t("setup.create"), effects, isOutdated }}
+      isInadvisable={warnings.length > 0}
       warnings={warnings.map((why) => ({ path: "", why }))}
       form={{ path: "/setup", previewPath: "/setup/draft", fields: { ...typed, outcome }, isSlow: true }}
     >

@@ -202,4 +202,5 @@ export const readingRoutes = [
   "/setup/check",
   "/setup/draft",
   "/diagnostics/probe",
+  "/diagnostics/notification",
 ];
