@@ -12,7 +12,14 @@ export { type ConsoleOptions, createConsole } from "./console.ts";
 export { briefSummaryOf, egressText, explanationOf } from "./explanation.ts";
 export { forecastText } from "./forecast_text.ts";
 export { utcText, type Words, words } from "./i18n/mod.ts";
-export { availabilityText, incidentSummary, periodText, preventions } from "./incident_text.ts";
+export {
+  availabilityText,
+  firstNames,
+  incidentSummary,
+  inHeadlineMax,
+  periodText,
+  preventions,
+} from "./incident_text.ts";
 export { InTurn } from "./load/in_turn.ts";
 export type * from "./ports.ts";
 export { effectTexts, problemDetails, problemTitle, serviceRemedy } from "./problem_text.ts";

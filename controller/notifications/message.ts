@@ -3,8 +3,7 @@ import type { IncidentNotice } from "#core/incidents/mod.ts";
 import { isProblemCode } from "#core/problem/mod.ts";
 import type { Incident } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Words, words } from "#server/i18n/mod.ts";
-import { firstNames, incidentSummary, inHeadlineMax, preventions } from "#server/incident_text.ts";
+import { firstNames, incidentSummary, inHeadlineMax, preventions, type Words, words } from "#server/mod.ts";
 import type { ControllerOptions } from "../options.ts";
 
 /** Discord takes 2,000 characters. */

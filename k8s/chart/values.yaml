@@ -311,7 +311,7 @@ speaker:
   extraArgs: []
   extraContainers: []
 
-# New: messages about incidents to Slack, Discord, Telegram, ntfy or any other webhook (see docs/notifications.md).
+# New: messages about incidents to Slack, Discord, Telegram, ntfy or any other webhook (see docs/monitoring.md).
 notifications:
   # Name of a Secret in the release's namespace whose key "url" has the webhook's URL. Without it, nothing is sent.
   secretName: ""

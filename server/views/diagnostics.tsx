@@ -56,7 +56,7 @@ function Notifications({ hasWebhook, notified }: DiagnosticsProps) {
           <button type="submit">{t("notification.send")}</button>
         </form>
       ) : (
-        <a class="button" href={`/manual/${words.language === "ko" ? "ko/" : ""}notifications.md`}>
+        <a class="button" href={`/manual/${words.language === "ko" ? "ko/" : ""}monitoring.md`}>
           {t("notification.setUp")}
         </a>
       )}

@@ -666,6 +666,37 @@ describe.skipIf(needs !== "")(`the chart and the API${needs}`, () => {
     }
   });
 
+  test("every alert has the release's namespace, and the values can change one alert's severity and delay", async () => {
+    const late = { severity: "info", for: "10m" };
+    const overrides = {
+      MetalLBServiceDown: late,
+      MetalLBStaleConfig: late,
+      MetalLBAddressPoolUsage95Percent: late,
+    };
+    const values = { prometheus: { prometheusRule: { enabled: true, overrides } } };
+    const { objects } = await renderChart({ chart, release: "metallb", namespace: "lb", values });
+    const rules = objects
+      .find(({ kind }) => kind === "PrometheusRule")
+      .spec.groups.flatMap((group) => group.rules);
+    expect(new Set(rules.map(({ labels }) => labels.namespace))).toEqual(new Set(["lb"]));
+    const changed = rules.filter((rule) => rule.labels.severity === "info" && rule.for === "10m");
+    expect(changed.map(({ alert }) => alert).sort()).toEqual(Object.keys(overrides).sort());
+  });
+
+  test("the Secret for notifications is mounted into the controller", async () => {
+    const { objects } = await render({ notifications: { secretName: "hook", language: "ko" } });
+    const { containers, volumes } = objects.find(({ kind }) => kind === "Deployment").spec.template.spec;
+    const { mountPath } = containers[0].volumeMounts.find(({ name }) => name === "notifications");
+    expect(containers[0].args).toContainValues([
+      `--notification-url-file=${mountPath}/url`,
+      "--notification-language=ko",
+    ]);
+    expect(volumes.find(({ name }) => name === "notifications").secret).toMatchObject({
+      secretName: "hook",
+      optional: true,
+    });
+  });
+
   test("the network policies are those of the manifests", async () => {
     const text = await cluster.run(`kustomize ${join(k8s, "manifests", "networkpolicies")}`);
     const { objects } = await render({

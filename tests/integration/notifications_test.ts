@@ -43,7 +43,7 @@ afterEach(async () => {
 /** A controller that has seen shop/web down for a minute. Its clock advances only while a test waits. */
 function start({ leads = true, options = {}, selector = "app=web" } = {}) {
   const [clock, log, cluster] = [new ManualClock(), keptLog(), new MadeUpCluster().configure()];
-  const why = reason("endpoints.no-match", { namespace: "shop", selector });
+  const why = reason("endpoints.not-ready", { namespace: "shop", selector });
   const times = { startedAt: clock.now() - 60_000, endedAt: Infinity };
   const outage = {
     service: "shop/web",

@@ -59,6 +59,7 @@ export const packages: readonly Package[] = [
   { name: "openssl", program: "openssl", use: "tests of TLS and of certificates" },
   { name: "curl", program: "curl", use: "end-to-end tests" },
   { name: "prometheus", program: "prometheus", use: "tests of a real scrape, of alerts and of queries" },
+  { name: "prometheus-alertmanager", program: "amtool", use: "the test of the alerts' routing" },
   { name: "chromium-headless-shell", program: "chromium-headless-shell", use: "the console's tests" },
   {
     name: "fonts-nanum",

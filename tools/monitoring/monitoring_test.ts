@@ -66,6 +66,29 @@ test.each(["monitoring.md", "ko/monitoring.md"])(
   },
 );
 
+const amtool = Bun.which("amtool");
+test.skipIf(amtool === null)(
+  "Alertmanager routes every alert to a receiver in the namespace of metallb-ts",
+  async () => {
+    // The Prometheus Operator makes such a route of each AlertmanagerConfig.
+    const route = {
+      receiver: "nobody",
+      routes: [{ receiver: "admin", matchers: ['namespace="metallb-system"'] }],
+    };
+    const file = join(folder, "alertmanager.json");
+    await Bun.write(file, JSON.stringify({ route, receivers: [{ name: "nobody" }, { name: "admin" }] }));
+    const { groups } = Bun.YAML.parse(await Bun.file(join(rendered, "alerts.yaml")).text());
+    const receivers = groups
+      .flatMap(({ rules }) => rules)
+      .map(({ alert, labels }) => {
+        const pairs = Object.entries({ alertname: alert, ...labels }).map((pair) => pair.join("="));
+        const line = [amtool, "config", "routes", "test", `--config.file=${file}`, ...pairs];
+        return Bun.spawnSync(line).stdout.toString().trim();
+      });
+    expect(receivers).toEqual(alerts.map(() => "admin"));
+  },
+);
+
 describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}`, () => {
   /** Runs promtool's unit tests and returns the failures. */
   async function runPromtool(file: string, tests: object[]): Promise<string> {

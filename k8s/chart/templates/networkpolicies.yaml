@@ -39,6 +39,11 @@ spec:
         - { port: {{ .Values.controller.livenessProbe.port | int }}, protocol: TCP }
   egress:
     - ports:
+        {{- if (.Values.notifications | default dict).secretName }}
+        # The name of the webhook for notifications.
+        - { port: 53, protocol: UDP }
+        - { port: 53, protocol: TCP }
+        {{- end }}
         {{- range list 443 (int .Values.networkpolicies.apiPort) 16443 | uniq }}
         - { port: {{ . }}, protocol: TCP }
         {{- end }}
