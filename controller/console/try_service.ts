@@ -4,6 +4,7 @@ import { type Family, parseAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { TriedService } from "#core/report/mod.ts";
 import { tryService } from "#core/report/mod.ts";
+import { isDnsLabel } from "#core/schema/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { errorMessage, resources, type VersionedService, writtenServiceView } from "#k8s/mod.ts";
 import { faulty, invalid, readObject } from "./read_object.ts";
@@ -30,6 +31,10 @@ export function tryWrittenService(
 
 function writtenService(state: ClusterState, text: string, now: WallMs): VersionedService {
   const manifest = readObject({ text }, resources.services);
+  for (const field of ["name", "namespace"] as const) {
+    const name = manifest.metadata[field];
+    if (name && !isDnsLabel(name)) throw faulty(`metadata.${field}`, reason("metadata.label-name", { name }));
+  }
   try {
     return writtenServiceView(manifest, familiesOfCluster(state), now);
   } catch (error) {

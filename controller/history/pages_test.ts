@@ -18,6 +18,14 @@ function storeOf(...entries): HistoryStore {
   return store;
 }
 
+test("a search finds a kind of entry and an author, but tells a tenant no author", () => {
+  const store = storeOf(entry("safe-mode-entered", 1), entry("pinned", 2, ["shop/web"], { user: "Anna" }));
+  const found = (search: string, more = {}) =>
+    store.query({ ...all, search, ...more }).rows.map(({ kind }) => kind);
+  expect([found("safe mode"), found("anna")]).toEqual([["safe-mode-entered"], ["pinned"]]);
+  expect(found("anna", { namespaces: ["shop"] })).toEqual([]);
+});
+
 describe("grouped allocations", () => {
   const burst = Array.from({ length: 300 }, (_, index) =>
     entry("allocated", 1_000 + index * 10, [`${index % 3 ? "bank" : "shop"}/s${index}`]),

@@ -23,7 +23,7 @@ afterEach(() => api.close());
 const pass = (seconds: number) => clock.advance(seconds * 1_000);
 
 /** A controller with its own view of one Service, which node1 announces. Its link to the API server can fail. */
-async function start(podName = "a") {
+async function start(podName = "a", startsUp = true) {
   const link = { error: undefined, writes: 0 };
   const client = new Proxy(api.client, {
     get:
@@ -49,9 +49,9 @@ async function start(podName = "a") {
     .lead();
   const setUp = (isUp: boolean) =>
     cluster
-      .service("web", {}, isUp ? ["node2"] : [])
+      .service("web", { selector: { app: "web" } }, isUp ? ["node2"] : [])
       .speaker("node1", { announcements: isUp ? [announcement("192.0.2.1")] : [] });
-  setUp(true).speaker("node2").speaker("node3");
+  setUp(startsUp).speaker("node2").speaker("node3");
   await pass(20);
   return {
     ...{ recorder, cluster, link, setUp, leadership },
@@ -97,6 +97,15 @@ test("a Service that flaps is one incident, and costs one write in ten seconds",
   for (let turn = 0; turn < 10; turn++) await outage(8, one);
   expect(incidentsOf(one.recorder.record, { since: 0 }).map(({ outages }) => outages.length)).toEqual([10]);
   expect(one.link.writes).toBeWithin(10, 17);
+});
+
+test("a new controller learns from the stored outage how a Service has lost its Pods", async () => {
+  const one = await start();
+  one.setUp(false);
+  await pass(60);
+  one.crash();
+  const { cluster } = await start("b", false);
+  expect(cluster.state.services.get("default/web").podLoss).toBe("pods-gone");
 });
 
 test("after a crash the Lease tells until when the cluster was observed", async () => {

@@ -20,7 +20,6 @@ try {
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.emulateMedia({ colorScheme: "light", reducedMotion: "reduce" });
   await page.goto(scene.login);
-  await page.getByText("not observed").waitFor({ state: "detached" });
   await page.screenshot({ path });
   console.log(path);
 } finally {

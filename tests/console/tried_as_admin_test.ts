@@ -5,7 +5,7 @@ import { ownNamespace } from "../integration/controller_support.ts";
 import { eventually } from "../support/eventually.ts";
 import { FormClient } from "./form_client.ts";
 import { realToken } from "./real_console.ts";
-import { openScene } from "./scenes.ts";
+import { openScene, routerAs } from "./scenes.ts";
 
 let scene: Awaited<ReturnType<typeof openScene>>;
 let admin: FormClient;
@@ -113,6 +113,43 @@ test("drained nodes that keep their addresses are a problem, and the history fin
   for (const node of scene.nodes) await scene.drain(node);
   await says("/", "is not complete");
   for (const search of ["drain", "드레인"]) await says(`/history?search=${search}`, "edge-3");
+});
+
+test("the test of a pool fails while its sessions are down, and says so no longer when they are up", async () => {
+  await scene.setPeerAs(1);
+  const reporting = setInterval(() => scene.report(), 100);
+  await admin.request("/setup/test", { pool: "public" }).finally(() => clearInterval(reporting));
+  await says("/setup/test?pool=public", "0 of 3 BGP sessions are up");
+  await scene.setPeerAs(routerAs);
+  await says("/setup/test?pool=public", "The fault is gone");
+});
+
+test("a pool for one namespace does not fail its test", async () => {
+  const metadata = { name: "bank", namespace: ownNamespace };
+  const apiVersion = "metallb.io/v1beta1";
+  const spec = { addresses: ["10.20.2.0/28"], serviceAllocation: { namespaces: ["bank"] } };
+  await scene.api.client.create(resources.ipAddressPools, {
+    apiVersion,
+    kind: "IPAddressPool",
+    metadata,
+    spec,
+  });
+  await scene.api.client.create(resources.l2Advertisements, {
+    apiVersion,
+    kind: "L2Advertisement",
+    metadata,
+    spec: {},
+  });
+  await admin.request("/setup/test", { pool: "bank" });
+  expect((await admin.open("/setup/test?pool=bank")).text).toMatch(
+    /Nothing failed.*serves only certain namespaces/,
+  );
+});
+
+test("the playground explains a name with capitals", async () => {
+  const { fields } = await admin.open("/playground");
+  const { text } = await admin.open("/playground", { ...fields, "field:metadata/name": "My App" });
+  expect(text).toContain('"My App" cannot be a name');
 });
 
 test("the manual has a start page", async () => {

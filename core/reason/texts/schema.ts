@@ -50,6 +50,8 @@ export const schemaTexts = {
   "metadata.name-taken": '{kind} "{name}" exists already; choose another name',
   "metadata.name-changed": 'the name is "{found}", but an object keeps its name: "{name}"',
   "metadata.no-name": "the object has no name",
+  "metadata.label-name":
+    '"{name}" cannot be a name: lower-case letters, digits and "-" are allowed, at most 63 characters, a letter or a digit first and last',
   "metadata.name":
     '"{name}" cannot be a name: lower-case letters, digits, "-" and "." are allowed, at most {limit} characters, a letter or a digit first and last',
   "metadata.key":

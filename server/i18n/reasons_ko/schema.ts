@@ -53,6 +53,8 @@ export const schemaKo = {
   "metadata.name-taken": '{kind} "{name}" 오브젝트가 이미 있습니다. 다른 이름을 쓰세요',
   "metadata.name-changed": '이름이 "{found}"입니다. 오브젝트의 이름("{name}")은 바꿀 수 없습니다',
   "metadata.no-name": "오브젝트에 이름이 없습니다",
+  "metadata.label-name":
+    '"{name}" 이름은 쓸 수 없습니다. 소문자, 숫자, "-"만 63자까지 쓸 수 있고, 처음과 끝은 소문자나 숫자여야 합니다',
   "metadata.name":
     '"{name}" 이름은 쓸 수 없습니다. 소문자, 숫자, "-", "."만 {limit}자까지 쓸 수 있고, 처음과 끝은 소문자나 숫자여야 합니다',
   "metadata.key":
