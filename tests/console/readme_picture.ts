@@ -20,6 +20,8 @@ try {
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.emulateMedia({ colorScheme: "light", reducedMotion: "reduce" });
   await page.goto(scene.login);
+  // The new controller closes the gap in the history with its first observation.
+  await page.getByText("No controller was observing").waitFor({ state: "detached" });
   await page.screenshot({ path });
   console.log(path);
 } finally {

@@ -63,7 +63,7 @@ export async function openScene({
   if (tenant) await addTenant(api, tenant);
   if (wasObserved) {
     const observed = [{ startedAt: Date.now() - 2 * 86_400_000, endedAt: Infinity }];
-    const text = encode({ ...emptyRecord, observed }, Date.now() + 5_000);
+    const text = encode({ ...emptyRecord, observed }, Date.now() + 10_000);
     await incidentsFormat.write(client, ownNamespace, { text });
   }
   const opened = await openRealConsole(api, { services: 0, nodes: 0 }, 0);

@@ -76,10 +76,6 @@ test("a tenant gets the traffic of the nodes neither on the overview nor from th
   expect((await get("tenant", "/api/v1/traffic")).status).toBe(403);
 });
 
-test("a tenant's playground starts in its namespace", async () => {
-  expect(await (await get("tenant", "/playground")).text()).toContain("Result for shop/my-app");
-});
-
 /** Follows every link from the first page on, and returns the status of each. */
 async function crawl(token: string): Promise<Map<string, number>> {
   const statuses = new Map<string, number>();

@@ -192,6 +192,10 @@ describe("a tenant", () => {
     expect(events[0]?.message).toEndWith("is held by a Service of another namespace");
   });
 
+  test("starts the playground in its own namespace", async () => {
+    expect(seen(await ask("tenant", "/playground"))).toContain("Result for shop/my-app");
+  });
+
   test("still reads why a Service waits, and the names of its own pools", async () => {
     const page = async (name: string, more = {}) =>
       seen(await ask("tenant", `/services/shop/${name}`, undefined, more));
