@@ -10,8 +10,6 @@ import {
   setDefaultTimeout,
   test,
 } from "bun:test";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { defaultResetDelayMs } from "#core/time/mod.ts";
 import { type Calls, callersOf, requests } from "../bench/kubernetes/callers.ts";
 import { ownPrograms } from "../bench/kubernetes/programs.ts";
@@ -91,36 +89,6 @@ for (const [name, proxyMode] of [
       expect(failed.filter(({ path, count }) => count >= (failedMax[path] ?? failedMax.other))).toEqual([]);
     });
 
-    if (serversOf(shape).length === 1)
-      test("a webhook hears that the only server has died and which Service is down, and later that it is back", async () => {
-        const server = await leadingServer(cluster);
-        const messages = await startReceiver(cluster);
-        const lonely = serviceObject({ name: "lonely", address: wonBy(server), policy: "Cluster" });
-        lonely.spec.selector.on = server;
-        await cluster.apply(listOf([lonely]));
-        onTestFinished(() => persistently(cluster, "delete", "service", "lonely"));
-        const curl = ["curl", "-fsS", "-m1", "--noproxy", "*", `http://${wonBy(server)}/`];
-        await eventually("the Service answers", () => cluster.exec("client", ...curl), patienceMs);
-        await Bun.sleep(powerCutMs / 3);
-        const told = (status: string) =>
-          eventually(
-            `a message says that the incident has ${status}`,
-            async () => messages().find((each) => each.status === status && each.nodes.includes(server)),
-            patienceMs,
-          );
-        const cutAt = Date.now();
-        await cluster.stop(server);
-        try {
-          const { text, services } = await told("started");
-          console.log(`${Date.now() - cutAt} ms after the power cut:\n${text}`);
-          expect(services).toContain("default/lonely");
-        } finally {
-          await site.admin.boot(server);
-        }
-        console.log((await told("ended")).text);
-        console.log(messages().map(({ id }) => id));
-      });
-
     if (serversOf(shape).length > 1)
       test("after a server's power cut, new Services answer before Kubernetes has noticed it", async () => {
         // A new Service needs our leader for its address, and kube-controller-manager for its endpoints.
@@ -182,30 +150,6 @@ for (const [name, proxyMode] of [
       return last.find((address) => electionOrder(address, cluster.nodes)[0] === node);
     }
   });
-}
-
-/** Starts a webhook on the client, and gives the controllers its URL. The result returns the messages so far. */
-async function startReceiver(cluster: Cluster): Promise<() => object[]> {
-  const [port, file] = [8099, join(cluster.state, "notifications.jsonl")];
-  writeFileSync(file, "");
-  const append = `require("node:fs").appendFileSync(${JSON.stringify(file)}, await request.text() + "\\n")`;
-  const serve = `Bun.serve({ port: ${port}, async fetch(request) { ${append}; return new Response("ok"); } })`;
-  await cluster.startDaemon("receiver", "client", [process.execPath, "-e", serve]);
-  onTestFinished(() => cluster.stop("receiver"));
-  const [{ prefsrc: address }] = JSON.parse(
-    await cluster.exec("client", "ip", "-j", "route", "get", cluster.layout.address),
-  );
-  const system = (...args: string[]): Promise<string> => cluster.kubectl("-n=metallb-system", ...args);
-  await system("create", "secret", "generic", "hook", `--from-literal=url=http://${address}:${port}/hook`);
-  const add = (path: string, value: unknown) => ({ op: "add", path: `/spec/template/spec/${path}/-`, value });
-  const patch = [
-    add("volumes", { name: "hook", secret: { secretName: "hook" } }),
-    add("containers/0/volumeMounts", { name: "hook", mountPath: "/etc/hook" }),
-    add("containers/0/args", "--notification-url-file=/etc/hook/url"),
-  ];
-  await system("patch", "deployment/controller", "--type=json", "-p", JSON.stringify(patch));
-  await system("rollout", "status", "deployment/controller");
-  return () => Bun.JSONL.parse(readFileSync(file, "utf8"));
 }
 
 async function nodeOfOurLeader(cluster: Cluster): Promise<NodeName> {

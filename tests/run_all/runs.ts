@@ -46,7 +46,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
 
   // Other ways to build, install and update, and faults with another installation.
   [
-    "tests/cluster/{release,install,marks,limits,resize,own_pods,controllers,reboots,leaving,forecast,servers,ordinary_day,policy,tasks,address_tasks,bgp_tasks,network_tasks,stopped_features,safe_mode,service_spec,unready_controller}_test.ts",
+    "tests/cluster/{release,install,marks,limits,resize,own_pods,controllers,reboots,leaving,forecast,servers,notifications,ordinary_day,policy,tasks,address_tasks,bgp_tasks,network_tasks,stopped_features,safe_mode,service_spec,unready_controller}_test.ts",
     "all",
   ],
   ["tests/integration/{release,image,image_host,image_program,npm_package}_test.ts", "all"],
