@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Clock, systemClock } from "#clock/mod.ts";
@@ -12,7 +13,7 @@ import { Transport, type TransportOptions } from "./transport.ts";
 import { type KubeClient, resources } from "./types.ts";
 
 export interface ConnectOptions extends Pick<TransportOptions, "observe" | "contact" | "userAgent"> {
-  /** Path of a kubeconfig file. Default: the Pod's service account, else $KUBECONFIG, else ~/.kube/config. */
+  /** Path of a kubeconfig file. Default: $KUBECONFIG, else ~/.kube/config, else the Pod's service account. */
   kubeconfig?: string | undefined;
   /** A context of the kubeconfig other than its current one. */
   context?: string | undefined;
@@ -135,15 +136,16 @@ function ofHolder(credentials: Credentials, token: string): Credentials {
   return { ...credentials, access };
 }
 
+/** The order is that of kubectl. A command in a Pod of one cluster may be meant for another. */
 async function loadCredentials({ kubeconfig, context }: ConnectOptions, clock: Clock): Promise<Credentials> {
-  const inCluster =
-    kubeconfig || context ? undefined : await readServiceAccount(serviceAccountDirectory, process.env, clock);
+  const named = kubeconfig || process.env.KUBECONFIG;
+  const path = named || join(homedir(), ".kube", "config");
+  const isChosen = named || context || existsSync(path);
+  const inCluster = isChosen
+    ? undefined
+    : await readServiceAccount(serviceAccountDirectory, process.env, clock);
   if (inCluster) return inCluster;
   // Loaded only here, because a Pod needs no YAML parser for its credentials.
   const { readKubeconfig } = await import("./kubeconfig.ts");
-  return readKubeconfig(
-    kubeconfig || process.env.KUBECONFIG || join(homedir(), ".kube", "config"),
-    clock,
-    context,
-  );
+  return readKubeconfig(path, clock, context);
 }

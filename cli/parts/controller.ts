@@ -136,7 +136,7 @@ export function controllerStart(flags: Flags, version: string) {
     consoleUrl: flags.consoleUrl,
     consoleLogoutUrl: flags.consoleLogoutUrl,
     notificationUrlFile: flags.notificationUrlFile || undefined,
-    notificationLanguage: flags.notificationLanguage === "ko" ? "ko" : undefined,
+    notificationLanguage: flags.notificationLanguage === "ko" ? ("ko" as const) : undefined,
     podName: flags.podName,
     deployment: flags.deployment,
     speakerLabels: flags.mlLabels || undefined,

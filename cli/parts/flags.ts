@@ -25,7 +25,7 @@ export function commonOptions(): Option[] {
   return [
     flag(
       "--kubeconfig <file>",
-      "Path of the kubeconfig file (default: the Pod's service account, $KUBECONFIG or ~/.kube/config)",
+      "Path of the kubeconfig file (default: $KUBECONFIG, ~/.kube/config or the Pod's service account)",
     ),
     flag("--namespace <name>", "Namespace of metallb-ts and its configuration", "METALLB_NAMESPACE"),
     flag("--host <address>", "IP address to listen on (default: all IPv4 and IPv6 addresses)"),

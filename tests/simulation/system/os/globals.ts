@@ -7,6 +7,7 @@ import type { TcpSocket } from "./tcp.ts";
 
 /** Gives this whole process virtual time, seeded randomness and the simulated network. There is no way back. */
 export function replaceGlobals(): void {
+  delete process.env.KUBECONFIG;
   const clear = (timer?: Timer) => timer?.clear();
   Object.assign(globalThis, {
     ...{ fetch, MessageChannel, Worker },

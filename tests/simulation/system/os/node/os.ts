@@ -10,3 +10,8 @@ export function networkInterfaces(): Record<string, { address: string; cidr: str
     ]),
   );
 }
+
+/** A simulated Pod has no kubeconfig, even if the machine has one. */
+export function homedir(): string {
+  return "/nonexistent";
+}
