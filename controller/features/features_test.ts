@@ -52,7 +52,11 @@ test("an exception in the incidents' timer stops only that feature, and that tim
 test("a Service gets its address while no optional feature can start", async () => {
   const all = { ...replicaFeatures, ...leaderFeatures };
   for (const feature of Object.values(all)) spyOn(feature, "start").mockImplementation(planted);
-  running = await runningController({ marksDeadPods: true, appliesHelmValues: true });
+  running = await runningController({
+    marksDeadPods: true,
+    appliesHelmValues: true,
+    notificationUrlFile: "url",
+  });
   expect(await running.addService("web")).toBe("192.0.2.1");
   expect(Object.keys(all).filter((name) => !stopped().includes(name))).toEqual([
     "shadow",

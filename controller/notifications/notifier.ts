@@ -19,6 +19,8 @@ const lookEveryMs = 2_000;
 const retry = { firstMs: 2_000, longestMs: 60_000, totalMs: 30 * 60_000 };
 /** A receiver that has failed for this long is a problem. */
 const failingMs = 60_000;
+/** A change of the leader takes less time than this. */
+const relievedMs = 120_000;
 /** If more messages wait, the oldest ones are dropped. */
 const waitingMax = 100;
 
@@ -34,7 +36,8 @@ interface NotifierContext extends Pick<Context, "clock" | "loop" | "log" | "sign
 export class Notifier {
   readonly #looking: Deadline;
   readonly #waiting: { message: Message; endsAt: SteadyMs }[] = [];
-  readonly #notices = new IncidentNotices();
+  #notices = new IncidentNotices();
+  #lookedAt: SteadyMs = 0;
   #isSending = false;
   /** Why the URL could not be read when it was last looked at. */
   #unreadable: string | undefined;
@@ -80,6 +83,9 @@ export class Notifier {
     this.#looking.within(lookEveryMs);
     const { api, cachedSince } = contactOf(loop.state);
     if (!leadership.leads && api.connected && cachedSince === undefined) return;
+    // Another controller has sent meanwhile, and has told the end of what this one began.
+    if (clock.steady() - this.#lookedAt > relievedMs) this.#notices = new IncidentNotices();
+    this.#lookedAt = clock.steady();
     const now = clock.now();
     const notices = this.#notices.due(incidentsOf(this.record(), { since: now - noticedSinceMs }), now);
     if (notices.length > 0) spawn(this.#send(notices));

@@ -54,11 +54,11 @@ function start({ leads = true, options = {}, selector = "app=web" } = {}) {
   };
   const context = { clock, log, loop: cluster, options, leadership: { leads }, signal: ended.signal };
   const record = { ...emptyRecord, outages: [outage] };
-  new Notifier({ ...context, spawn: (task) => task }, urlFile, () => record);
+  new Notifier({ ...context, spawn: (task) => task }, urlFile, () => ({ ...record }));
   const until = (what: string, isTrue: () => unknown) =>
     eventually(what, () => clock.advance(1_000).then(isTrue), 20_000, 5);
   const problem = () => overview(cluster.state).problems.find(({ code }) => code === "notifications.failing");
-  return { clock, log, cluster, until, problem };
+  return { clock, log, cluster, until, problem, context, record };
 }
 
 test("a message has the cause, the Service, the remedy and a link, and mentions nobody", async () => {
@@ -83,6 +83,18 @@ test("a standby sends only while the API server is away", async () => {
   expect(received).toEqual([]);
   cluster.send({ type: "contact", contact: { api: { connected: false, since: 0 }, denials: [] } });
   await until("a message", () => received[0]);
+});
+
+test("a controller that leads again does not repeat the end that the other leader has told", async () => {
+  const { clock, until, context, record } = start();
+  await until("a message", () => received[0]);
+  context.leadership.leads = false;
+  Object.assign(record, { outages: [] });
+  await clock.advance(600_000);
+  context.leadership.leads = true;
+  await clock.advance(20_000);
+  await Bun.sleep(100);
+  expect(received).toHaveLength(1);
 });
 
 test("a message is sent again with its ID after the time that the receiver asks for", async () => {
