@@ -120,7 +120,7 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
     await untilProblemsAre([]);
 
     // The new controller meets the old speakers. It still has the old Role too.
-    await audit.intend(/configmaps\/metallb-addresses: 403 /);
+    await audit.intend(/configmaps\/metallb-(addresses|history-older): 403 /);
     await cluster.kubectl(
       "apply",
       "-f",

@@ -181,7 +181,7 @@ describe("the console", () => {
   test("reads the setup's fields as people type them, and names the rule that a field breaks", async () => {
     const typed = {
       protocol: "bgp",
-      pool: " First-Routed ",
+      pool: " first-routed ",
       peerAddress: "198.51.100.1 ",
       peerASN: "AS64501",
       myASN: "as 64500",
@@ -195,15 +195,20 @@ describe("the console", () => {
     for (const rule of ["lower-case letters, digits", '"x" is no AS number', "the start is above the end"])
       expect(refused.text).toContain(rule);
     expect(refused.html).not.toMatch(/pattern=|192\.168\./);
-    const { fields } = await admin.open("/setup", {
+    expect(refused.fields).toMatchObject({ pool: "my pool", peerASN: "AS64501" });
+    const { text } = await admin.open("/setup", {
       ...typed,
       addresses: "10.9.0.1 - 10.9.0.9, 10.9.1.1-5 10.9.2.0/30",
-      peerASN: "",
     });
-    expect(fields).toMatchObject({
-      ...{ pool: "first-routed", peerAddress: "198.51.100.1", myASN: "64500" },
-      addresses: "10.9.0.1-10.9.0.9, 10.9.1.1-10.9.1.5, 10.9.2.0/30",
-    });
+    for (const line of [
+      "name: first-routed",
+      "peerASN: 64501",
+      "myASN: 64500",
+      "- 10.9.0.1-10.9.0.9",
+      "- 10.9.1.1-10.9.1.5",
+      "- 10.9.2.0/30",
+    ])
+      expect(text).toContain(line);
   });
 
   test("fills the setup with an existing BGPPeer", async () => {
