@@ -15,11 +15,14 @@ export function leaderFindings(state: ClusterState, published: PublishedReports 
     stoppedFeatures: published.stoppedFeatures,
     skippedServices: published.skippedServices,
   };
+  const failure = published?.notificationFailure;
   return [
     { type: "leaderFailures", failures },
     { type: "apiAddress", findings: published?.apiAddress ?? [] },
     { type: "helmValues", ...published?.helmValues },
-    { type: "notifications", failure: published?.notificationFailure },
+    ...(failure === state.latest("notifications")?.failure
+      ? []
+      : [{ type: "notifications", failure } as const]),
     ...Array.from(
       services,
       (service): ClusterEvent => ({ type: "otherWriter", service, why: writers.get(service) }),
