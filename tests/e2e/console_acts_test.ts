@@ -75,11 +75,9 @@ describe.skipIf(lacking !== undefined)(
       await page.getByRole("link", { name: "IPAddressPool" }).click();
       await page.getByLabel("Name", { exact: true }).fill("first");
       await page.getByLabel("Address ranges").fill("192.168.1.240-192.168.1.245");
-      await page.getByLabel("Address ranges").blur();
+      await page.getByRole("button", { name: "Edit as YAML" }).click();
       const yaml = page.getByRole("textbox", { name: "YAML" });
-      await eventually("the YAML follows", async () =>
-        (await yaml.inputValue()).includes("192.168.1.240-192.168.1.245"),
-      );
+      expect(await yaml.inputValue()).toContain("192.168.1.240-192.168.1.245");
       expect(await yaml.inputValue()).toContain("name: first");
       await shoot("editor");
       await page.getByRole("button", { name: "Preview", exact: true }).click();
@@ -94,10 +92,11 @@ describe.skipIf(lacking !== undefined)(
     /** An advertisement is created as YAML, and the address is announced. */
     async function createAdvertisement(): Promise<void> {
       await page.goto(`${origin()}/configuration/new/L2Advertisement`);
+      await page.getByRole("button", { name: "Edit as YAML" }).click();
       await page
         .getByRole("textbox", { name: "YAML" })
         .fill("apiVersion: metallb.io/v1beta1\nkind: L2Advertisement\nmetadata:\n  name: all\nspec: {}\n");
-      await page.getByRole("button", { name: "Preview YAML" }).click();
+      await page.getByRole("button", { name: "Preview", exact: true }).click();
       await page.getByRole("heading", { name: "Create L2Advertisement all" }).waitFor();
       await apply();
       await eventually("a node announces", () => leaderOf(cluster, "192.168.1.240"));
@@ -111,6 +110,8 @@ describe.skipIf(lacking !== undefined)(
       await page.locator("#field-spec-addresses-error").getByText("192.168.1.9999").waitFor();
       expect(await page.getByLabel("Address ranges").inputValue()).toContain("9999");
       await shoot("refused");
+      await page.getByRole("link", { name: "Discard" }).click();
+      await page.getByRole("heading", { level: 1, name: "first", exact: true }).waitFor();
     }
 
     /** Shrinking a pool names the Service that would lose its address. */

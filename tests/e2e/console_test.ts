@@ -97,6 +97,7 @@ describe.skipIf(lacking !== undefined)(
       });
       await page.locator("#layer2 .mark", { hasText: after }).first().waitFor();
       await shot("layer2");
+      expect(documents.length).toBe(visited);
       await page.getByRole("link", { name: "Recent moves" }).click();
       await page
         .locator(".history li", { hasText: reasonText(reason("move.node-lost", { from: before })) })
@@ -109,7 +110,6 @@ describe.skipIf(lacking !== undefined)(
         .filter({ hasText: `Via ${after} · moved from ${before}` })
         .waitFor();
       await shot("overview-speaker-silent");
-      expect(documents.length).toBe(visited);
     });
 
     /** The BGP sessions come up without a reload. */

@@ -83,7 +83,7 @@ describe.skipIf(lacking !== undefined)(`an expiring token${lacking ? ` (needs ${
 
     await page.goto(`${origin}/history`);
     await press("Undo: IPAddressPool first");
-    await press("Change addresses of pool first");
+    await press("Undo: Change addresses of pool first");
     await page.getByRole("status").getByText("Saved").waitFor();
     expect(await storedRange()).toBe("192.0.2.0/28");
   });
