@@ -31,7 +31,7 @@ export interface InformerOptions<T> extends ListOptions {
 export interface SeenWrite {
   /** The object's resourceVersion as it was last seen before the write, and as it is now. */
   readonly versions: readonly [former: string | undefined, current: string | undefined];
-  /** Those of the watch event, if there was one. */
+  /** The object's `metadata.managedFields`, if the change arrived as a watch event. */
   readonly managedFields: unknown;
 }
 

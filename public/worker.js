@@ -7,8 +7,8 @@ const tabSilenceMs = 25_000;
 const visible = new Map();
 const ports = new Set();
 let state = "lost";
-/** A page can be this old when it connects, and has then missed the events since it was rendered. */
-const pageAgeMs = 5_000;
+/** A page can be this old when it connects, and has then missed the events since it was rendered. See server/live/hub.ts. */
+const pageAgeMs = 10_000;
 let lastEventAt = 0;
 
 const stream = new EventStream(

@@ -54,7 +54,7 @@ function whyText(
     .join("; ");
 }
 
-/** Of a list that keeps some items, only the added and the removed ones are shown, each with its sign. */
+/** If only some items of a list have changed, the text shows each added item with + and each removed item with -. */
 function fieldText(field: Edit["fields"][number]): string {
   const { name, removed, added } = fieldLines(field);
   const keepsItems = Array.isArray(field.before) && field.before.length > removed.length;

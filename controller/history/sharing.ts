@@ -40,8 +40,9 @@ export class HistorySharing {
   #recent: readonly StoredEntry[] = [];
   /** What this controller has seen, until it finds that stored. */
   #seen = new Map<string, Entry>();
-  /** Those of them that the present leader may not have seen, and until when that holds for new ones. */
+  /** The entries that this controller recorded before the current leader was ready, so the leader may lack them. */
   readonly #earlier = new WeakSet<Entry>();
+  /** The time from which the current leader records everything itself. */
   #leaderSeesFrom = -Infinity;
   /** The resourceVersions of the ConfigMaps. The older one changes only together with the recent one. */
   #versions: { recent?: string; older?: string } | undefined;

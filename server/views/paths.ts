@@ -15,10 +15,6 @@ export function speakerPath(node: string): string {
   return `/speakers/${encodeURIComponent(node)}`;
 }
 
-export function setupPath(protocol: "layer2" | "bgp"): string {
-  return withQuery("/setup", { protocol }, { protocol: "layer2" });
-}
-
 export const safeModePath = "/safe-mode";
 
 /** The overview, whose map shows the present or what would happen to a node. */

@@ -33,7 +33,7 @@ export function PlaygroundPage(props: PlaygroundProps) {
   );
 }
 
-/** A Service that is not created, and beside it the result it would have, updated with each edit. */
+/** A Service that is not created, and above it the result it would have, updated with each edit. */
 export function Playground({ podNodes, tried, ...edited }: PlaygroundProps) {
   return (
     <div id="playground" class="stack">
