@@ -138,8 +138,8 @@ controller:
     # Defaults to the chart's appVersion. To pin a digest, write <tag>@sha256:<digest>.
     tag: ""
     pullPolicy: ""
-  # New: number of controllers. Several controllers elect a leader. Defaults to 2 with profile=recommended. Otherwise the chart
-  # leaves the number unset, so one controller runs unless an autoscaler adds more.
+  # New: number of controllers. Several controllers elect a leader. Defaults to 2 with profile=recommended or with notifications.
+  # Otherwise the chart leaves the number unset, so one controller runs unless an autoscaler adds more.
   replicas:
   # New: set the Pods of a dead node NotReady before Kubernetes does (see docs/dead_nodes.md). This gives the controller
   # permission to list all Pods and to patch their status. Run two replicas, so that one survives the node failure. Defaults to

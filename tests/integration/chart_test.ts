@@ -683,9 +683,11 @@ describe.skipIf(needs !== "")(`the chart and the API${needs}`, () => {
     expect(changed.map(({ alert }) => alert).sort()).toEqual(Object.keys(overrides).sort());
   });
 
-  test("the Secret for notifications is mounted into the controller", async () => {
+  test("the Secret for notifications is mounted into two controllers on different nodes", async () => {
     const { objects } = await render({ notifications: { secretName: "hook", language: "ko" } });
-    const { containers, volumes } = objects.find(({ kind }) => kind === "Deployment").spec.template.spec;
+    const { replicas, template } = objects.find(({ kind }) => kind === "Deployment").spec;
+    const { containers, volumes, affinity } = template.spec;
+    expect([replicas, Object.keys(affinity)]).toEqual([2, ["podAntiAffinity"]]);
     const { mountPath } = containers[0].volumeMounts.find(({ name }) => name === "notifications");
     expect(containers[0].args).toContainValues([
       `--notification-url-file=${mountPath}/url`,

@@ -82,11 +82,11 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- if not (kindIs "invalid" .) -}}{{ . }}{{- end -}}
 {{- end -}}
 
-{{- /* True if the profile's second controller needs its own Deployment: only one Pod can mount the history's volume. */ -}}
+{{- /* True if the second controller needs its own Deployment: only one Pod can mount the history's volume. */ -}}
 {{- define "metallb.hasStandby" -}}
 {{- $controller := .Values.controller -}}
 {{- $hasVolume := dig "history" "persistence" "enabled" false $controller -}}
-{{- if and $controller.enabled $hasVolume (eq (.Values.profile | default "") "recommended") (not $controller.replicas) -}}true{{- end -}}
+{{- if and $controller.enabled $hasVolume (include "metallb.needsTwoControllers" .) (not $controller.replicas) -}}true{{- end -}}
 {{- end -}}
 
 {{- /* Takes the root and a component. The label of all its Pods, with that standby among the controllers. */ -}}
@@ -245,4 +245,9 @@ Kubernetes would refuse in the result.
 {{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
 {{- $factors := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
 {{- mulf (toString . | trimSuffix $unit) (get $factors $unit | default 1) -}}
+{{- end -}}
+
+{{/* A single controller could not report the death of its own node, so notifications need a second one too. */}}
+{{- define "metallb.needsTwoControllers" -}}
+{{- if or (eq (.Values.profile | default "") "recommended") (.Values.notifications | default dict).secretName -}}true{{- end -}}
 {{- end -}}

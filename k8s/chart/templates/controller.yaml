@@ -19,7 +19,7 @@ metadata:
   labels:
     {{- include "metallb.workloadLabels" $labelled | nindent 4 }}
 spec:
-  {{- $isPair := and (eq (.Values.profile | default "") "recommended") (not $history.enabled) }}
+  {{- $isPair := and (eq (include "metallb.needsTwoControllers" .) "true") (not $history.enabled) }}
   {{- with .Values.controller.replicas | default ($isPair | ternary 2 0) }}
   replicas: {{ . | int }}
   {{- end }}
