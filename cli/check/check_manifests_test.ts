@@ -325,7 +325,7 @@ test("in a Korean locale everything is Korean", () => {
   const source = { file: "a.yaml", text: pool("A", "10.0.0.0/24") };
   const range = { file: "b.yaml", text: pool("b", "10.0.0.1") };
   const text = checkText(checkManifests([source, range], { environment }), translatorFor(environment));
-  expect(text).toContain('spec.addresses[0]: "10.0.0.1" 값은 단일 주소입니다. 10.0.0.1/32 형식으로 쓰십시오');
+  expect(text).toContain('spec.addresses[0]: "10.0.0.1" 값은 단일 주소입니다. 10.0.0.1/32 형식으로 쓰세요');
   expect(text).toContain('✗ 거부됨   a.yaml:4  IPAddressPool A: metadata.name: "A" 이름은 쓸 수 없습니다.');
   expect(text).toEndWith("검사 2개, 거부 2개, 경고 0개");
   const placeholders = (each: string) => each.match(/\{\w+/g)?.sort() ?? [];

@@ -49,7 +49,7 @@ const korean: Readonly<Record<TextKey, string>> = {
     '여기서 두 번째 오브젝트가 시작됩니다. 앞에 "---" 줄을 넣으세요. 없으면 kubectl이 첫 오브젝트를 말없이 버립니다',
   again: "같은 오브젝트가 {where} 위치에도 있습니다. 클러스터에는 마지막에 적용한 것이 남습니다",
   oldConfig:
-    "MetalLB 0.13부터는 ConfigMap에서 설정을 읽지 않습니다. {command} convert 명령으로 커스텀 리소스로 바꾸세요",
+    "MetalLB 0.13부터는 컨피그맵에서 설정을 읽지 않습니다. {command} convert 명령으로 커스텀 리소스로 바꾸세요",
 };
 
 export const catalogues = { en: english, ko: korean };

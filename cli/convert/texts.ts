@@ -44,14 +44,14 @@ const korean: Readonly<Record<TextKey, string>> = {
   "profile-renamed":
     '"{old}" 은(는) 오브젝트 이름이 될 수 없어 "{name}" 이(가) 되었고, 피어에서도 바뀌었습니다',
   "password-plain":
-    "비밀번호가 BGPPeer에 그대로 있어 BGPPeer를 읽을 수 있는 누구나 볼 수 있습니다. Secret에 두고 passwordSecret으로 지정하세요",
+    "비밀번호가 BGPPeer에 그대로 있어 BGPPeer를 읽을 수 있는 누구나 볼 수 있습니다. 시크릿에 두고 passwordSecret으로 지정하세요",
   "input.malformed": "{line}번째 줄이 YAML이 아닙니다: {detail}",
   "input.empty": "비어 있습니다",
-  "input.no-config-key": "ConfigMap에 data.config가 없습니다. 0.13 이전의 MetalLB는 설정을 거기서 읽었습니다",
+  "input.no-config-key": "컨피그맵에 data.config가 없습니다. 0.13 이전의 MetalLB는 설정을 거기서 읽었습니다",
   "input.several": "설정이 {count}개 있습니다({names}). 하나만 주세요",
   "input.other":
-    "ConfigMap도, configInline이 있는 Helm 값도, 0.13 이전 MetalLB의 설정도 아닙니다. 그런 설정에는 {known} 항목이 있습니다",
-  "input.objects": "{kind} 은(는) ConfigMap이 아닙니다. metallb.io의 커스텀 리소스는 변환할 필요가 없습니다",
+    "컨피그맵도, configInline이 있는 Helm 값도, 0.13 이전 MetalLB의 설정도 아닙니다. 그런 설정에는 {known} 항목이 있습니다",
+  "input.objects": "{kind} 은(는) 컨피그맵이 아닙니다. metallb.io의 커스텀 리소스는 변환할 필요가 없습니다",
   summary: "오브젝트 {objects}개를 만들었습니다. 바꾸지 못한 값 {lost}개, 거부될 오브젝트 {rejected}개",
 };
 

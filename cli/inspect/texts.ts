@@ -155,7 +155,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   pools: "풀",
   noPools: "풀: 없음. IPAddressPool이 없으면 어떤 서비스도 주소를 받지 못합니다.",
   oldConfig:
-    "ConfigMap config는 더 이상 읽지 않습니다. MetalLB 0.13부터는 커스텀 리소스로 설정합니다. {command} convert로 변환하세요.",
+    "컨피그맵 config는 더 이상 읽지 않습니다. MetalLB 0.13부터는 커스텀 리소스로 설정합니다. {command} convert로 변환하세요.",
   "column.pool": "풀",
   "column.addresses": "주소",
   "column.inUse": "사용 중",

@@ -60,7 +60,7 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
       "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 링크가 포화되었거나 케이블이 불량입니다. 명령이 측정한 값과 확인할 곳을 알려 줍니다.",
   },
   MetalLBTwoAnnouncers: {
-    summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 레이어 2로 광고합니다",
+    summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 L2로 광고합니다",
     description: "스피커가 서로를 보지 못하고 있습니다. 두 노드 사이의 네트워크를 확인하세요.",
   },
   MetalLBAddressConflict: {
@@ -190,7 +190,7 @@ export const koreanDashboard: Readonly<Record<string, string>> = {
   "Allocated, not announced": "할당되었지만 광고되지 않음",
   "Services without a ready endpoint, an advertisement or an eligible node.":
     "준비된 엔드포인트, 광고 설정, 광고할 수 있는 노드 중 하나가 없는 서비스.",
-  "Layer 2": "레이어 2",
+  "Layer 2": "L2",
   "ARP and NDP requests": "ARP·NDP 요청",
   "ARP and NDP answers": "ARP·NDP 응답",
   "Gratuitous ARP and unsolicited NDP": "Gratuitous ARP와 비요청 NDP",
@@ -215,7 +215,7 @@ export const koreanDashboard: Readonly<Record<string, string>> = {
   "Packets forwarded, by node": "노드별 포워딩한 패킷",
   "Connections on drained nodes": "드레인된 노드의 연결",
   "At 0, rebooting the node breaks no layer 2 connection.":
-    "0이면 노드를 재부팅해도 레이어 2 연결이 끊어지지 않습니다.",
+    "0이면 노드를 재부팅해도 L2 연결이 끊어지지 않습니다.",
   Health: "상태",
   "Alive members, as each speaker sees them": "스피커별 정상 멤버 수",
   "API calls, 95th percentile": "API 호출, 95백분위",

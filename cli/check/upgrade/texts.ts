@@ -100,7 +100,7 @@ export const findingTexts = {
       "`kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -`",
     ],
     ko: [
-      "ConfigMap config에 MetalLB 0.13 이전 설정이 있고 커스텀 리소스는 없습니다",
+      "컨피그맵 config에 MetalLB 0.13 이전 설정이 있고 커스텀 리소스는 없습니다",
       "`kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -`",
     ],
   },
@@ -123,7 +123,7 @@ export const findingTexts = {
     ],
     ko: [
       "컨테이너 {sidecars} 항목이 없어집니다. 스피커에 BGP 엔진이 들어 있습니다",
-      "kubectl apply는 kubectl apply로 만든 컨테이너만 지웁니다. 새 DaemonSet에 남아 있지 않은지 확인하세요",
+      "kubectl apply는 kubectl apply로 만든 컨테이너만 지웁니다. 새 데몬셋에 남아 있지 않은지 확인하세요",
     ],
   },
   "nodes.found": {
@@ -318,7 +318,7 @@ export const findingTexts = {
       "copy the passwordSecret of each BGPPeer to namespace {namespace}",
     ],
     ko: [
-      "스피커에 {given} 설정이 있어 BGP 비밀번호 Secret이 frr-k8s의 네임스페이스에 있습니다. 새 버전은 그곳의 Secret을 읽지 않습니다",
+      "스피커에 {given} 설정이 있어 BGP 비밀번호 시크릿이 frr-k8s의 네임스페이스에 있습니다. 새 버전은 그곳의 시크릿을 읽지 않습니다",
       "각 BGPPeer의 passwordSecret을 {namespace} 네임스페이스로 복사하세요",
     ],
   },
@@ -529,7 +529,7 @@ export const findingTexts = {
       "nothing; ours reads the same file",
     ],
     ko: [
-      "ConfigMap metallb-memberlist-config로 memberlist를 설정했습니다",
+      "컨피그맵 metallb-memberlist-config로 memberlist를 설정했습니다",
       "할 일이 없습니다. 새 버전도 같은 파일을 읽습니다",
     ],
   },
@@ -557,7 +557,7 @@ export const findingTexts = {
       "replace them by fields of BGPPeer and BGPAdvertisement, which docs/configuration.md lists",
     ],
     ko: [
-      "ConfigMap bgpextras에 FRR 설정이 {lines}줄 있습니다. FRR만 읽는 설정입니다",
+      "컨피그맵 bgpextras에 FRR 설정이 {lines}줄 있습니다. FRR만 읽는 설정입니다",
       "BGPPeer와 BGPAdvertisement의 필드로 바꾸세요. 필드 목록은 docs/ko/configuration.md에 있습니다",
     ],
   },
@@ -601,7 +601,7 @@ export const findingTexts = {
       "give the objects of frr-k8s the annotation helm.sh/resource-policy=keep: docs/migration.md, Helm to Helm",
     ],
     ko: [
-      "{name} DaemonSet이 Helm 릴리스에 속해 있습니다. 업그레이드하면 삭제되어 모든 노드의 BGP 세션이 한꺼번에 끊깁니다",
+      "{name} 데몬셋이 Helm 릴리스에 속해 있습니다. 업그레이드하면 삭제되어 모든 노드의 BGP 세션이 한꺼번에 끊깁니다",
       "frr-k8s의 오브젝트에 helm.sh/resource-policy=keep 어노테이션을 붙이세요: docs/ko/migration.md의 Helm 릴리스 업그레이드",
     ],
   },
@@ -829,7 +829,7 @@ export const findingTexts = {
       "in mode ipvs it needs strictARP",
     ],
     ko: [
-      "kube-proxy 설정이 kubeadm의 기본 위치(ConfigMap kube-system/kube-proxy)에 없습니다",
+      "kube-proxy 설정이 kubeadm의 기본 위치(컨피그맵 kube-system/kube-proxy)에 없습니다",
       "ipvs 모드라면 strictARP가 필요합니다",
     ],
   },

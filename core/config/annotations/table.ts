@@ -166,7 +166,7 @@ export const serviceAnnotations = {
     label: { en: "Preferred node", ko: "선호 노드" },
     help: {
       en: "At layer 2, [this node announces the address](layer2.md#move-an-address-to-a-node) whenever it can",
-      ko: "레이어 2에서 가능하면 [이 노드가 주소를 광고](layer2.md#ip를-특정-노드로-옮기기)합니다",
+      ko: "L2에서 가능하면 [이 노드가 주소를 광고](layer2.md#ip를-특정-노드로-옮기기)합니다",
     },
   }),
   egress: annotation("egress", {

@@ -83,7 +83,7 @@ export const addressRows = {
     },
     remedy: {
       en: "Run metallb strictarp enable --restart. On k0s and Talos 1.14, that command names the setting to change instead. If kube-proxy has no ConfigMap, start it with --ipvs-strict-arp. On K3s, use --kube-proxy-arg=ipvs-strict-arp=true",
-      ko: "metallb strictarp enable --restart 명령을 실행하세요. k0s와 Talos 1.14에서는 이 명령이 바꿔야 할 설정을 알려 줍니다. kube-proxy에 ConfigMap이 없으면 --ipvs-strict-arp 플래그를 지정하세요. K3s에서는 --kube-proxy-arg=ipvs-strict-arp=true입니다",
+      ko: "metallb strictarp enable --restart 명령을 실행하세요. k0s와 Talos 1.14에서는 이 명령이 바꿔야 할 설정을 알려 줍니다. kube-proxy에 컨피그맵이 없으면 --ipvs-strict-arp 플래그를 지정하세요. K3s에서는 --kube-proxy-arg=ipvs-strict-arp=true입니다",
     },
   },
   "conflict.arp-ignore": {

@@ -159,7 +159,7 @@ export const configurationRows = {
     },
     remedy: {
       en: "Shorten the time, or raise terminationGracePeriodSeconds in the speakers' DaemonSet (Helm: speaker.terminationGracePeriodSeconds)",
-      ko: "이 시간을 줄이거나 스피커 DaemonSet의 terminationGracePeriodSeconds를 늘리세요(Helm: speaker.terminationGracePeriodSeconds)",
+      ko: "이 시간을 줄이거나 스피커 데몬셋의 terminationGracePeriodSeconds를 늘리세요(Helm: speaker.terminationGracePeriodSeconds)",
     },
   },
   "lint.cidr-start": {

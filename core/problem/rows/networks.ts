@@ -9,7 +9,7 @@ const networkFault = {
 } as const;
 const moves = {
   en: "The subnet's layer 2 addresses stay on the node only if no other node can take them",
-  ko: "이 서브넷의 레이어 2 주소는 넘겨받을 다른 노드가 없을 때만 이 노드에 남습니다",
+  ko: "이 서브넷의 L2 주소는 넘겨받을 다른 노드가 없을 때만 이 노드에 남습니다",
 };
 const lossExplains = [
   "delivery.partly",
@@ -107,7 +107,7 @@ export const networkRows = {
     effect: "some-clients",
     text: {
       en: `interface {interface} of {node} does not reach the gateway of {subnet}. Any layer 2 addresses of that subnet move to other nodes, unless that would break connections that work`,
-      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷의 게이트웨이에 도달하지 못합니다. 동작 중인 연결이 끊기는 경우가 아니면 이 서브넷에 레이어 2 주소가 있을 때 다른 노드로 이동합니다`,
+      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷의 게이트웨이에 도달하지 못합니다. 동작 중인 연결이 끊기는 경우가 아니면 이 서브넷에 L2 주소가 있을 때 다른 노드로 이동합니다`,
     },
     remedy: {
       en: "Check the switches between the node and the gateway, their port isolation, and the node's default route",

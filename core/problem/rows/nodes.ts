@@ -366,7 +366,7 @@ export const nodeRows = {
     },
     remedy: {
       en: "Run this release with --net-admin on these nodes. Each node also needs an address of the Service's IP family in a subnet that it shares with another node",
-      ko: "스피커에 이 릴리스와 --net-admin이 필요하고, 다른 노드의 서브넷에 같은 주소 체계의 주소가 있어야 합니다",
+      ko: "스피커에 이 릴리스와 --net-admin이 필요하고, 다른 노드의 서브넷에 같은 IP 패밀리의 주소가 있어야 합니다",
     },
   },
   "connections.path-blocked": {

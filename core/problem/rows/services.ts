@@ -209,7 +209,7 @@ export const serviceRows = {
     },
     remedy: {
       en: "Look for a ready Pod that does not answer, and for packet loss between the nodes. With externalTrafficPolicy: Cluster, a network policy must also admit the nodes' own and tunnel addresses, which replace the client's. If only the nodes' SYNs fail, add delivery.partly to the Service's annotation metallb.io/ignore-findings",
-      ko: "Ready 상태인데 응답하지 않는 파드와 노드 사이의 패킷 손실을 확인하세요. externalTrafficPolicy: Cluster에서는 출발지가 노드 주소나 노드의 터널 주소로 바뀌므로 네트워크 폴리시가 이 주소도 허용해야 합니다. 노드가 보낸 SYN만 실패한다면 서비스의 metallb.io/ignore-findings 어노테이션에 delivery.partly를 추가하세요",
+      ko: "Ready 상태인데 응답하지 않는 파드와 노드 사이의 패킷 손실을 확인하세요. externalTrafficPolicy: Cluster에서는 출발지가 노드 주소나 노드의 터널 주소로 바뀌므로 네트워크 정책이 이 주소도 허용해야 합니다. 노드가 보낸 SYN만 실패한다면 서비스의 metallb.io/ignore-findings 어노테이션에 delivery.partly를 추가하세요",
     },
   },
   "delivery.nodes-apart": {

@@ -149,7 +149,7 @@ groups:
           severity: critical
           namespace: metallb-system
         annotations:
-          summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 레이어 2로 광고합니다"
+          summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 L2로 광고합니다"
           description: "스피커가 서로를 보지 못하고 있습니다. 두 노드 사이의 네트워크를 확인하세요. 먼저 실행할 명령: metallb status --namespace metallb-system"
           runbook_url: docs/ko/problems.md#conflict.two-nodes
       - alert: MetalLBAddressConflict

@@ -151,10 +151,10 @@ export const ko: Record<keyof typeof en, string> = {
   "check.proxy.fine": "광고 노드만 ARP에 응답합니다",
   "check.proxy.everywhere":
     "IPVS 모드인데 strictARP가 꺼져 있어 모든 노드가 모든 주소의 ARP에 응답합니다. 해결: metallb strictarp enable",
-  "check.proxy.absent": "kube-system에 ConfigMap이 없습니다. IPVS 모드라면 strictARP를 켜야 합니다.",
+  "check.proxy.absent": "kube-system에 컨피그맵이 없습니다. IPVS 모드라면 strictARP를 켜야 합니다.",
   "check.proxy.unread": "이 계정에는 설정을 읽을 권한이 없습니다",
   "check.oldConfig":
-    "MetalLB는 0.13부터 커스텀 리소스로 설정하며 이 ConfigMap은 더 이상 읽지 않습니다. 변환: metallb convert",
+    "MetalLB는 0.13부터 커스텀 리소스로 설정하며 이 컨피그맵은 더 이상 읽지 않습니다. 변환: metallb convert",
 
   "notification.started": "metallb-ts: 장애가 시작되었습니다.",
   "notification.ended": "metallb-ts: 장애가 끝났습니다.",
@@ -168,6 +168,6 @@ export const ko: Record<keyof typeof en, string> = {
   "notification.forbidden": "테스트 메시지를 보내려면 계정에 풀을 만들 권한이 있어야 합니다.",
   "bundle.title": "지원 번들",
   "bundle.hint":
-    "이 계정으로 읽을 수 있는 설정, 서비스, 이벤트, 이력, 로그를 파일 하나로 모읍니다. Secret은 제외하고 비밀번호는 가립니다. 보내기 전에 내용을 확인하세요.",
+    "이 계정으로 읽을 수 있는 설정, 서비스, 이벤트, 이력, 로그를 파일 하나로 모읍니다. 시크릿은 제외하고 비밀번호는 가립니다. 보내기 전에 내용을 확인하세요.",
   "bundle.download": "내려받기",
 };

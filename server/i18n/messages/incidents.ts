@@ -85,7 +85,7 @@ export const en = {
 export const ko: Record<keyof typeof en, string> = {
   "nav.incidents": "장애",
   "incidents.kept": "API 서버에 30일 동안 보관합니다.",
-  "incidents.notKept": "ConfigMap metallb-incidents에 쓸 수 없어 컨트롤러를 재시작할 때까지만 보관합니다:",
+  "incidents.notKept": "컨피그맵 metallb-incidents에 쓸 수 없어 컨트롤러를 재시작할 때까지만 보관합니다:",
   "incidents.search": "노드 또는 서비스",
   "incidents.kind": "장애 종류",
   "incidents.kind.all": "전체",

@@ -395,11 +395,11 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.undrainHint":
     "드레인 중인 노드입니다. 다른 후보가 없는 주소는 이 노드에 남아 있습니다. 해제하려면:",
   "speaker.drainKeeps":
-    "레이어 2의 열려 있는 연결은 최대 {duration} 동안 이 노드에 남습니다. BGP 연결은 끊어질 수 있습니다.",
+    "L2의 열려 있는 연결은 최대 {duration} 동안 이 노드에 남습니다. BGP 연결은 끊어질 수 있습니다.",
   "speaker.drainCuts":
-    "열려 있는 연결은 끊어집니다. 스피커에 NET_ADMIN 권한이 있으면 레이어 2 연결을 유지할 수 있습니다(--net-admin, --keep-connections).",
+    "열려 있는 연결은 끊어집니다. 스피커에 NET_ADMIN 권한이 있으면 L2 연결을 유지할 수 있습니다(--net-admin, --keep-connections).",
   "speaker.connections": "연결 {count}개가 아직 이 노드를 사용합니다",
-  "speaker.noConnections": "이 노드를 사용하는 레이어 2 연결이 없습니다",
+  "speaker.noConnections": "이 노드를 사용하는 L2 연결이 없습니다",
   "speaker.traffic": "스피커 시작 이후의 트래픽",
   "speaker.traffic.connections": "연결",
   "speaker.traffic.bytesReceived": "받은 바이트",

@@ -57,8 +57,8 @@ export const ko: Record<keyof typeof en, string> = {
   "safeMode.leave.hint": "스피커와 컨트롤러가 설정에서 활성화한 기능을 다시 켭니다.",
   "safeMode.command": "같은 변경을 하는 kubectl 명령",
   "safeMode.forbidden":
-    "이 계정에는 권한이 없습니다. {namespace} 네임스페이스의 {name} ConfigMap에 대한 get, create, patch, delete 권한이 필요합니다.",
-  "safeMode.owner": "여기서 삭제하면 {by}({name})에서 ConfigMap을 다시 만듭니다. 원본에서 삭제하세요.",
+    "이 계정에는 권한이 없습니다. {namespace} 네임스페이스의 {name} 컨피그맵에 대한 get, create, patch, delete 권한이 필요합니다.",
+  "safeMode.owner": "여기서 삭제하면 {by}({name})에서 컨피그맵을 다시 만듭니다. 원본에서 삭제하세요.",
 
   "safeMode.off.title": "안전 모드에서 꺼지는 기능",
   "safeMode.off.checks":

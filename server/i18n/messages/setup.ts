@@ -185,7 +185,7 @@ export const ko: Record<keyof typeof en, string> = {
   "router.vyos": "configure 모드에 붙여 넣고 commit과 save를 실행하세요",
   "router.notRun": "실행해 보지 않음: 매뉴얼과 비교하세요",
   "router.none":
-    "이 피어의 설정은 만들 수 없습니다. 주소와 AS 번호가 하나씩인 유효한 BGPPeer와, 같은 주소 체계의 주소를 가진 노드가 필요합니다.",
+    "이 피어의 설정은 만들 수 없습니다. 주소와 AS 번호가 하나씩인 유효한 BGPPeer와, 같은 IP 패밀리의 주소를 가진 노드가 필요합니다.",
   "setup.inSubnet": "노드의 서브넷 {subnet}에서 {range} 같은 주소를 고르세요.",
   "setup.used": "사용 중입니다.",
   "setup.usedHint": "노드나 다른 호스트가 다음 주소를 사용합니다: {addresses}",

@@ -6,7 +6,7 @@ export const addressesKo = {
     'spec.loadBalancerClass 값이 "{class}"입니다. 이 컨트롤러는 "{served}" 클래스를 처리합니다',
   "service.no-cluster-ip": "서비스에 아직 clusterIP가 없습니다",
   "service.cluster-ips-malformed":
-    "spec.clusterIPs 값이 {text}입니다. 주소가 하나이거나 IPv4와 IPv6가 하나씩이어야 서비스의 주소 체계를 알 수 있습니다",
+    "spec.clusterIPs 값이 {text}입니다. 주소가 하나이거나 IPv4와 IPv6가 하나씩이어야 서비스의 IP 패밀리를 알 수 있습니다",
   "service.not-enough-cluster-ips":
     "spec.ipFamilyPolicy가 RequireDualStack인데 spec.clusterIPs 값이 {text}입니다. IPv4와 IPv6가 하나씩 있어야 합니다",
   "service.status-malformed":
@@ -105,7 +105,7 @@ export const addressesKo = {
   "service.ip-ignored-by-pool":
     '"{pool}" 풀의 metallb.io/ignore-load-balancer-ip 설정에 따라 spec.loadBalancerIP의 {address} 값을 무시합니다',
   "service.fewer-addresses":
-    "서비스가 이제 주소 체계마다 주소를 {count}개만 요청합니다(metallb.io/addresses)",
+    "서비스가 이제 IP 패밀리마다 주소를 {count}개만 요청합니다(metallb.io/addresses)",
   "service.further-missing":
     "metallb.io/addresses로 요청한 {family} 주소 {count}개 중 {has}개만 할당되었습니다",
   "service.leased": "{address} 주소는 {server} DHCP 서버에서 임대했습니다(MAC {mac})",

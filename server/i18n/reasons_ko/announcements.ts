@@ -152,7 +152,7 @@ export const announcementsKo = {
   "announce.address-elsewhere":
     "{node} 노드도 {address} 주소를 광고할 수 있지만 {winner} 노드에 배치되었습니다(metallb.io/addresses)",
   "announce.selected-interfaces":
-    '이 레이어 2 광고 설정은 "{pool}" 풀과 이 서비스를 선택하며 {interfaces} 인터페이스를 사용합니다',
+    '이 L2 광고 설정은 "{pool}" 풀과 이 서비스를 선택하며 {interfaces} 인터페이스를 사용합니다',
   "announce.egress-elsewhere":
     "이 주소를 출발지로 쓰는 파드가 모두 {winner} 노드에 있어 그 노드가 {node} 노드보다 우선합니다",
   "announce.won-preferred": "서비스가 metallb.io/preferred-node에서 {node} 노드를 선호합니다",

@@ -31,13 +31,13 @@ export const predictionsKo = {
   "connections.earlier-node":
     "최근에 {nodes} 노드에서 주소가 이동했습니다. 아직 그 노드로 포워딩되는 연결이 있다면 끊어집니다",
   "connections.no-path":
-    "{to} 노드는 {from} 노드로 연결을 포워딩할 수 없습니다. 받는 노드에 metallb-ts 스피커와, 같은 서브넷에 있는 같은 주소 체계의 주소가 필요합니다",
+    "{to} 노드는 {from} 노드로 연결을 포워딩할 수 없습니다. 받는 노드에 metallb-ts 스피커와, 같은 서브넷에 있는 같은 IP 패밀리의 주소가 필요합니다",
   "cordon.keeps-routes":
     "다른 서브넷의 {other} 노드로 이동하는 연결은 끊기므로, cordon만으로는 {node} 노드의 BGP 경로가 철회되지 않습니다. 그래도 옮기려면 metallb.io/drain=true 어노테이션을 설정하세요",
   "cordon.too-many-nodes":
     "스피커가 {limit}개를 넘는 서브넷에서는 연결이 끊기므로, cordon만으로는 {node} 노드의 BGP 경로가 철회되지 않습니다. 그래도 옮기려면 metallb.io/drain=true 어노테이션을 설정하세요",
   "cordon.keeps-addresses":
-    "{node}, {other} 노드가 서로 다른 서브넷에서 같은 레이어 2 풀을 광고할 수 있습니다. 두 노드 사이에서는 연결이 끊기므로 cordon만으로는 트래픽이 이동하지 않습니다. 그래도 옮기려면 metallb.io/drain=true 어노테이션을 설정하세요",
+    "{node}, {other} 노드가 서로 다른 서브넷에서 같은 L2 풀을 광고할 수 있습니다. 두 노드 사이에서는 연결이 끊기므로 cordon만으로는 트래픽이 이동하지 않습니다. 그래도 옮기려면 metallb.io/drain=true 어노테이션을 설정하세요",
   "drain.moving": "주소와 경로가 이동할 때까지 몇 초 동안 {node} 노드가 새 연결을 계속 받습니다",
   "drain.last-announcer": "{address} 주소를 넘겨받을 다른 노드가 없어 {node} 노드가 새 연결을 계속 받습니다",
   "drain.last-route":

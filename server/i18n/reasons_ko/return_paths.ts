@@ -1,6 +1,6 @@
 export const returnPathsKo = {
   "rule.return-via-malformed":
-    '{text} 값은 쓸 수 없습니다. "peer"를 쓰거나 "10.20.0.1, 2001:db8::1"처럼 주소 체계마다 게이트웨이를 하나씩 적으세요. 링크 로컬 주소에는 "fe80::1%eth1"처럼 인터페이스가 필요합니다',
+    '{text} 값은 쓸 수 없습니다. "peer"를 쓰거나 "10.20.0.1, 2001:db8::1"처럼 IP 패밀리마다 게이트웨이를 하나씩 적으세요. 링크 로컬 주소에는 "fe80::1%eth1"처럼 인터페이스가 필요합니다',
   "rule.return-via-family": "{gateway} 게이트웨이는 {family} 주소인데 풀에 {family} 주소가 없습니다",
   "rule.return-via-inside":
     "{gateway} 게이트웨이가 풀의 주소입니다. 범위에서 빼거나 metallb.io/exclude-addresses에 적으세요",
