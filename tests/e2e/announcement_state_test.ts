@@ -142,7 +142,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     });
   });
 
-  test("a failed node's addresses move as one history entry; an address without another candidate has its own entry", async () => {
+  test("a failed node's addresses have one history entry for each successor, and one for an address without a successor", async () => {
     const others = ["one", "two", "three", "four", "five", "six"];
     onTestFinished(() => cluster.kubectl("delete", "service", "local", ...others));
     const specs = others.map((name) => ({ name, externalTrafficPolicy: "Cluster" }));
@@ -175,7 +175,8 @@ describe.skipIf(lacking !== undefined)(title, () => {
       return found.some(({ kind }) => kind === "lost") && found;
     });
     expect(rows.filter(({ kind }) => kind === "lost")).toMatchObject([{ count: 1, from: node }]);
-    expect(rows.filter(({ kind }) => kind === "moved").length).toBeLessThanOrEqual(1);
+    const successors = rows.filter(({ kind }) => kind === "moved").map(({ to }) => String(to));
+    expect(successors).toEqual([...new Set(successors)]);
     await eventually("status names the cause", async () => {
       const { stdout } = await metallb("status");
       const card = `Speaker does not answer: ${node}.*\n +1 Service is down: default/local`;
