@@ -112,6 +112,7 @@ export class RestClient implements KubeClient {
     return this.#transport.json<ListBody>({
       verb: "LIST",
       resource: resource.plural,
+      name: selectedName(options),
       path: resourcePath(resource, options.namespace) + listQuery(options, page),
       timeoutMs: listTimeoutMs,
       signal: options.signal,
@@ -186,6 +187,7 @@ export class RestClient implements KubeClient {
       const response = await this.#transport.open({
         verb: "WATCH",
         resource: resource.plural,
+        name: selectedName(options),
         path: resourcePath(resource, options.namespace) + query,
         timeoutMs: watchOpenMs,
         signal: AbortSignal.any([options.signal, ended.signal, silence.signal]),
@@ -245,4 +247,8 @@ function writeQuery({ fieldManager, force, dryRun, gracePeriodSeconds, timeoutMs
       timeout: timeoutMs === undefined ? undefined : `${Math.ceil(timeoutMs)}ms`,
     },
   );
+}
+
+function selectedName({ fieldSelector = "" }: ListOptions): string | undefined {
+  return /^metadata\.name=([^,]+)$/.exec(fieldSelector)?.[1];
 }

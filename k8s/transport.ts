@@ -19,21 +19,23 @@ export interface ContactListener {
   /** An answer or data of a watch arrived. */
   answered(): void;
   /** Whether the right for this request is known to be missing. */
-  isDenied(request: Pick<KubeRequest, "verb" | "resource">): boolean;
+  isDenied(request: NeededRight): boolean;
   /** A right is missing: the API server refused the request several times in a row. `repeat` sends it again, and discards the answer. */
-  denied(
-    request: Pick<KubeRequest, "verb" | "resource">,
-    error: KubeError,
-    repeat: () => Promise<unknown>,
-  ): void;
-  allowed(request: Pick<KubeRequest, "verb" | "resource">): void;
+  denied(request: NeededRight, error: KubeError, repeat: () => Promise<unknown>): void;
+  allowed(request: NeededRight): void;
 }
 
-export interface KubeRequest {
+/** The part of a request that RBAC decides by. */
+export interface NeededRight {
   /** As in the metrics: GET, LIST, WATCH, POST, PATCH, DELETE. */
   verb: string;
   /** Plural name, with the subresource: `services/status`. */
   resource: string;
+  /** The only object that a list or a watch selects. */
+  name?: string | undefined;
+}
+
+export interface KubeRequest extends NeededRight {
   path: string;
   body?: string;
   contentType?: string;

@@ -67,7 +67,13 @@ const publishedSchema = v.object({
   /** The leader's Pod. */
   by: v.string(),
   denials: v.array(
-    v.object({ verb: v.string(), resource: v.string(), since: v.number(), message: v.string() }),
+    v.object({
+      verb: v.string(),
+      resource: v.string(),
+      name: v.optional(v.string()),
+      since: v.number(),
+      message: v.string(),
+    }),
   ),
   /** Services whose status or annotation another program keeps changing. */
   otherWriters: v.optional(v.array(v.tuple([v.string(), reasonSchema]))),

@@ -54,7 +54,13 @@ export {
 export { ReportTimes } from "./report_times.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { whyDown, withLastError } from "./reported_rows.ts";
-export { type ComponentName, effectOfMissingRight, hidesSafeMode, otherConfigResources } from "./rights.ts";
+export {
+  type ComponentName,
+  effectOfMissingRight,
+  hidesSafeMode,
+  otherConfigResources,
+  type Right,
+} from "./rights.ts";
 export { isSessionAwaited, nextEstablishedOn, type SessionIdentity, sessionHistories } from "./rollout.ts";
 export { factsInSafeMode, featuresKeptInKernel, isSafeMode, safeModeName } from "./safe_mode.ts";
 export {

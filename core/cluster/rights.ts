@@ -1,8 +1,10 @@
 /** Says what stops working when the controller or a speaker lacks an RBAC permission. */
+import { addressRecord } from "#core/ipam/mod.ts";
 import type { ReasonCode } from "#core/reason/mod.ts";
 import type { MissingRight } from "./shapes/mod.ts";
 
 export type ComponentName = "controller" | "speaker";
+export type Right = Pick<MissingRight, "verb" | "resource" | "name">;
 
 /** The plural names of the configuration's resources other than IPAddressPools. */
 export const otherConfigResources: readonly string[] = [
@@ -16,7 +18,7 @@ export const otherConfigResources: readonly string[] = [
 /** The effect of a missing right, and its severity. */
 interface Effect {
   readonly why: Extract<ReasonCode, `right.${string}`>;
-  readonly severity: "critical" | "warning";
+  readonly severity: "critical" | "warning" | "info";
 }
 
 /** In `verbs`, "read" stands for get, list and watch, and "write" for every other verb. */
@@ -95,19 +97,21 @@ const rows: readonly Row[] = [
 
 const reads: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 
-/** Whether this refusal keeps a component from seeing the ConfigMap of safe mode, which is the only one that it watches. */
-export function hidesSafeMode({ resource }: MissingRight): boolean {
-  return resource === "configmaps";
+/** Whether this refusal keeps a component from seeing the ConfigMap of safe mode. */
+export function hidesSafeMode({ resource, name }: Right): boolean {
+  return resource === "configmaps" && name !== addressRecord.configMap;
 }
 
 /** What it means for users that the API server refuses this verb on this resource, and how severe that is. */
-export function effectOfMissingRight(part: ComponentName, verb: string, resource: string): Effect {
+export function effectOfMissingRight(part: ComponentName, { verb, resource, name }: Right): Effect {
+  // An upgrade that changes only the image leaves the old roles in place, and must not make scripts fail.
+  if (name === addressRecord.configMap) return { why: "right.address-record", severity: "info" };
   const kind = reads.has(verb) ? "read" : "write";
   const found = rows.find(
-    ([of, verbs, name]) =>
+    ([of, verbs, plural]) =>
       (of === "any" || of === part) &&
       (verbs === "any" || verbs === kind || verbs === verb) &&
-      name === resource,
+      plural === resource,
   );
   return found?.[3] ?? warning("right.other");
 }

@@ -15,9 +15,10 @@ import {
   effectOfMissingRight,
   type MissingRight,
   otherConfigResources,
+  type Right,
 } from "#core/cluster/mod.ts";
 import type { Logger } from "../logger.ts";
-import type { ContactListener } from "../transport.ts";
+import type { ContactListener, NeededRight } from "../transport.ts";
 import type { KubeError } from "../types.ts";
 import { CachedState } from "./cached_state.ts";
 
@@ -50,8 +51,6 @@ const optional: ReadonlySet<string> = new Set([
   "patch configmaps",
 ]);
 
-type Called = Parameters<ContactListener["denied"]>[0];
-
 export class ApiContact extends CachedState implements ContactListener {
   readonly #options: Options;
   /** The rights that are missing now: added when a request is denied, removed when the same kind of request is allowed. */
@@ -78,21 +77,21 @@ export class ApiContact extends CachedState implements ContactListener {
     return [...this.#denials.values()].filter((denial) => !optional.has(keyOf(denial)));
   }
 
-  isDenied(called: Called): boolean {
+  isDenied(called: NeededRight): boolean {
     return this.#denials.has(keyOf(called));
   }
 
-  denied(called: Called, { message }: KubeError, repeat: () => Promise<unknown>): void {
+  denied(called: NeededRight, { message }: KubeError, repeat: () => Promise<unknown>): void {
     const key = keyOf(called);
-    const [verb = "", resource = ""] = key.split(" ");
+    const right = rightOf(called);
     if (this.#denials.has(key) || this.#denials.size >= denialsMax) return;
-    this.#denials.set(key, { verb, resource, since: this.#options.clock.now(), message });
+    this.#denials.set(key, { ...right, since: this.#options.clock.now(), message });
     if (optional.has(key)) {
-      this.#options.log.info("an optional right is missing", { verb, resource });
+      this.#options.log.info("an optional right is missing", right);
       return;
     }
-    const { why } = effectOfMissingRight(this.#options.part, verb, resource);
-    this.#options.log.warn("a right is missing", { verb, resource, effect: why, error: message });
+    const { why } = effectOfMissingRight(this.#options.part, right);
+    this.#options.log.warn("a right is missing", { ...right, effect: why, error: message });
     this.#options.changed();
     if (called.verb === "GET") void this.#repeatUntilAllowed(key, repeat);
   }
@@ -109,17 +108,21 @@ export class ApiContact extends CachedState implements ContactListener {
     }
   }
 
-  allowed(called: Called): void {
+  allowed(called: NeededRight): void {
     if (this.#denials.size === 0) return;
-    const key = keyOf(called);
-    if (!this.#denials.delete(key)) return;
-    const [verb, resource] = key.split(" ");
-    this.#options.log.info("a missing right was granted", { verb, resource });
+    if (!this.#denials.delete(keyOf(called))) return;
+    this.#options.log.info("a missing right was granted", rightOf(called));
     this.#options.changed();
   }
 }
 
-/** `create events`, as a Role writes it. */
-function keyOf({ verb, resource }: Called): string {
-  return `${verbs[verb] ?? verb.toLowerCase()} ${resource}`;
+/** Returns the right as a Role writes it. Each watched ConfigMap has a rule of its own, and serves another feature. */
+function rightOf({ verb, resource, name }: NeededRight): Right {
+  const right = { verb: verbs[verb] ?? verb.toLowerCase(), resource };
+  return resource === "configmaps" && name ? { ...right, name } : right;
+}
+
+/** For example `create events`. */
+function keyOf(called: NeededRight): string {
+  return Object.values(rightOf(called)).join(" ");
 }

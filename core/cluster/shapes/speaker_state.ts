@@ -327,6 +327,8 @@ const missingRightSchema = v.object({
   verb: text,
   /** The plural name of the resource, with its subresource, such as `services/status`. */
   resource: text,
+  /** The name of the object, if it is a watched ConfigMap. */
+  name: v.optional(text),
   since: instant,
   /** The API server's message. */
   message: text,

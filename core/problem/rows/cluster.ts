@@ -52,4 +52,13 @@ export const clusterRows = {
       ko: "컨트롤러나 스피커에 권한이 없어 일부 기능이 동작하지 않습니다",
     },
   },
+  "right.missing-optional": {
+    ...forbidden,
+    severity: "info",
+    isNotice: true,
+    text: {
+      en: "the controller lacks a permission that the roles of MetalLB and of earlier releases do not have",
+      ko: "MetalLB나 이전 릴리스의 롤에는 없는 권한이 컨트롤러에 필요합니다",
+    },
+  },
 } as const satisfies Record<string, ProblemRow>;

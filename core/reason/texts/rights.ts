@@ -19,6 +19,8 @@ export const rightsTexts = {
     "{part} may not {verb} {resource}: it cannot create or keep the webhooks' certificate and the speakers' shared key",
   "right.mark-pods": "{part} may not {verb} {resource}: a dead node's Pods are not set NotReady",
   "right.safe-mode": "{part} may not {verb} {resource}: it does not notice when safe mode is turned on",
+  "right.address-record":
+    "{part} may not {verb} the ConfigMap metallb-addresses: a restart makes it forget the former addresses of deleted Services",
   "right.leases":
     "{part} may not {verb} {resource}: replicas cannot elect a leader; only a single controller keeps working",
   "right.write-events": "{part} may not {verb} {resource}: it records no events; see its log and the console",

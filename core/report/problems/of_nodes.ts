@@ -72,12 +72,19 @@ function ofController({
   return found;
 }
 
+const missingRightCodes = {
+  critical: "right.missing",
+  warning: "right.missing-minor",
+  info: "right.missing-optional",
+} as const;
+
 /** One for each right, also if many speakers lack it. The right that safe mode needs has problems of its own. */
 function missingRights({ contact, speakers }: ClusterState): Detected[] {
-  const missing = (part: ComponentName, who: string, { verb, resource, since }: MissingRight): Detected => {
-    const { why, severity } = effectOfMissingRight(part, verb, resource);
+  const missing = (part: ComponentName, who: string, denial: MissingRight): Detected => {
+    const { verb, resource, since } = denial;
+    const { why, severity } = effectOfMissingRight(part, denial);
     return {
-      code: severity === "critical" ? "right.missing" : "right.missing-minor",
+      code: missingRightCodes[severity],
       subject: { kind: "Cluster", name: `${verb} ${resource}` },
       why: reason(why, { part: who, verb, resource }),
       since,

@@ -21,6 +21,8 @@ export const rightsKo = {
   "right.mark-pods":
     "{part}에 {resource} {verb} 권한이 없어 다운된 노드의 파드를 NotReady로 설정하지 못합니다",
   "right.safe-mode": "{part}에 {verb} {resource} 권한이 없습니다. 안전 모드가 켜져도 알지 못합니다",
+  "right.address-record":
+    "{part}에 metallb-addresses 컨피그맵의 {verb} 권한이 없습니다. 재시작하면 삭제된 서비스의 이전 주소를 기억하지 못합니다",
   "right.leases":
     "{part}에 {verb} {resource} 권한이 없습니다. 리더를 선출할 수 없어 컨트롤러가 하나일 때만 동작합니다",
   "right.write-events":

@@ -103,10 +103,10 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     await plane?.[Symbol.asyncDispose]();
   });
 
-  /** With the definitions and rights of an earlier release the controller works, and warns only that it cannot see safe mode. */
+  /** With the definitions and rights of an earlier release the controller works, and warns only that it cannot watch its ConfigMaps. */
   async function startOnEarlierRelease(): Promise<void> {
     await plane.audit.intend(
-      /^controller (patch .*|get configmaps\/metallb-(history|incidents)|list configmaps\/metallb-safe-mode): 403 /,
+      /^controller (patch .*|get configmaps\/metallb-(history|incidents)|list configmaps\/metallb-(safe-mode|addresses)): 403 /,
     );
     await install(
       await must([
@@ -152,8 +152,9 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     );
     await serve("second");
     const warnings = log.mock.calls.map(String);
-    expect(warnings.filter((line) => !line.includes("metallb-safe-mode"))).toEqual([]);
+    expect(warnings.filter((line) => !/metallb-(safe-mode|addresses)/.test(line))).toEqual([]);
     expect(warnings.join()).toContain("right.safe-mode");
+    expect(warnings.join()).toContain("right.address-record");
   }
 
   /** With today's rights and the old definitions, which drop the condition, it is written once. */

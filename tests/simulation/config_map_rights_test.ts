@@ -1,11 +1,12 @@
-/** The controller and a speaker with the roles of this release, and with roles that lack the right that safe mode needs. */
+/** The controller and a speaker with the roles of this release, and with roles that lack the right to list one ConfigMap. */
 import { expect, onTestFinished, test } from "bun:test";
 import { safeModeName } from "#core/cluster/mod.ts";
+import { addressRecord } from "#core/ipam/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { Accounts, ownNamespace, VirtualCluster } from "./virtual/mod.ts";
 
 /** Starts a cluster in which the components may not list the ConfigMap. `grant` gives them that right. */
-async function startWithoutRight(controllerOptions = {}) {
+async function startWithoutRight(configMap: string, controllerOptions = {}) {
   const cluster = new VirtualCluster();
   onTestFinished(() => cluster.stop());
   await cluster.prepare();
@@ -13,7 +14,7 @@ async function startWithoutRight(controllerOptions = {}) {
   cluster.accounts = accounts;
   const rights = accounts
     .rights()
-    .filter(({ verb, resourceNames }) => verb === "list" && resourceNames?.includes(safeModeName));
+    .filter(({ verb, resourceNames }) => verb === "list" && resourceNames?.includes(configMap));
   const restores = await Promise.all(rights.map((right) => accounts.take(right)));
   await cluster.pool("pool", "10.0.0.0/24");
   await cluster.advertise();
@@ -34,7 +35,7 @@ async function startWithoutRight(controllerOptions = {}) {
 }
 
 test("without the right, Services are served at once, and safe mode is unavailable until the right is granted", async () => {
-  const { cluster, codes, grant } = await startWithoutRight();
+  const { cluster, codes, grant } = await startWithoutRight(safeModeName);
   const conditions = async () => {
     const { status } = await cluster.client.get(resources.configurationStates, "speaker-node1", ownNamespace);
     return status.conditions.map(({ type }) => type);
@@ -57,8 +58,19 @@ test("without the right, Services are served at once, and safe mode is unavailab
   expect(await conditions()).toEqual(["configReconcilerValid"]);
 });
 
+test("a missing right for the record of addresses has a notice of its own, and leaves safe mode available", async () => {
+  const { cluster, codes, grant } = await startWithoutRight(addressRecord.configMap);
+  expect(cluster.dataPlane.owned.has(await cluster.addressOf("web"))).toBe(true);
+  await cluster.pass(30);
+  expect(await codes()).toEqual(["right.missing-optional"]);
+
+  await grant();
+  await cluster.pass(30);
+  expect(await codes()).toEqual([]);
+});
+
 test("a shadow does not report the missing right", async () => {
-  const { cluster, codes } = await startWithoutRight({ isShadow: true });
+  const { cluster, codes } = await startWithoutRight(safeModeName, { isShadow: true });
   await cluster.pass(30);
   // The controller's roles lack other rights of a shadow, so those are reported.
   expect((await codes()).filter((code) => code.startsWith("safe-mode."))).toEqual([]);
