@@ -2,7 +2,7 @@ import { describe, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { serve } from "#server/mod.ts";
-import { noBrowser, test, useBrowser } from "./browser.ts";
+import { forgetInput, noBrowser, test, useBrowser } from "./browser.ts";
 import { goodToken } from "./fixture_port.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 import { serveConsole } from "./served.ts";
@@ -126,6 +126,7 @@ describe.skipIf(noBrowser !== undefined)(`axe finds no fault${reason}`, () => {
           await page.locator('form[action="/apply"]').waitFor();
         }
         faults.push(...(await judge(page, `${look} ${path}`)));
+        await forgetInput(page);
       }
     }
     expect(faults).toEqual([]);
