@@ -248,7 +248,10 @@ describe.skipIf(lacking !== undefined)(
       await page.goto(`${origin()}/services/default/metallb-demo`);
       const own = page.getByRole("region", { name: "History" });
       await own.getByText("Moved").first().waitFor();
-      await own.getByText("Allocated").first().waitFor();
+      // The page has only the latest entries.
+      await own.getByRole("link", { name: "All entries" }).click();
+      await page.getByRole("heading", { level: 1, name: "All entries" }).waitFor();
+      await page.locator(".history li", { hasText: "Allocated" }).first().waitFor();
     }
 
     test("an admin creates, changes and deletes objects, and the history has each step", async () => {

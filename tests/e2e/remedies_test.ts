@@ -42,7 +42,8 @@ const cases = [
   { remedy: "swap-as", objects: [routed, bgp, peer({ myASN: 64501, peerASN: 64500 })] },
   // The nodes forward each other's connections, so a restart harms only a Service with a single route.
   { remedy: "graceful-restart", objects: [routed, bgp, peer()], policy: "Local" },
-  { remedy: "exclude", objects: [pool("192.168.1.254-192.168.1.255"), l2()] },
+  // The range begins with node3's address.
+  { remedy: "exclude", objects: [pool("192.168.1.13-192.168.1.14"), l2()] },
   { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()] },
   // The Service has asked for the router's address, and keeps it.
   {

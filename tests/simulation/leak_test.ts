@@ -12,7 +12,8 @@ const cluster = new VirtualCluster();
 
 beforeAll(async () => {
   await cluster.prepare();
-  await cluster.pool("pool", "10.0.0.0/24");
+  // The record of addresses keeps the last Service of each address. One round fills it for this pool.
+  await cluster.pool("pool", `10.0.0.1-10.0.0.${each}`);
   await cluster.advertise();
   await cluster.startController();
   await cluster.startSpeaker();
