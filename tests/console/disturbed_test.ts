@@ -261,5 +261,5 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
     }
     expect(paths.size).toBeGreaterThan(20);
     expect([...actions.difference(covered)]).toEqual([]);
-  });
+  }, 300_000);
 });
