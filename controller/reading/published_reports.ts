@@ -25,7 +25,12 @@ import {
   type SpeakerState,
   speakerRefusals,
 } from "#core/cluster/mod.ts";
-import { reasonSchema, skippedServiceSchema, stoppedFeatureSchema } from "#core/cluster/shapes/mod.ts";
+import {
+  missingRightSchema,
+  reasonSchema,
+  skippedServiceSchema,
+  stoppedFeatureSchema,
+} from "#core/cluster/shapes/mod.ts";
 import { configurationStateAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import { parseAddresses } from "#core/net/mod.ts";
 import {
@@ -66,15 +71,7 @@ const metallbSpeakerImage = /metallb[/-]speaker(?:[:@]|$)/;
 const publishedSchema = v.object({
   /** The leader's Pod. */
   by: v.string(),
-  denials: v.array(
-    v.object({
-      verb: v.string(),
-      resource: v.string(),
-      name: v.optional(v.string()),
-      since: v.number(),
-      message: v.string(),
-    }),
-  ),
+  denials: v.array(missingRightSchema),
   /** Services whose status or annotation another program keeps changing. */
   otherWriters: v.optional(v.array(v.tuple([v.string(), reasonSchema]))),
   apiAddress: v.optional(v.array(v.object({ service: v.string(), why: reasonSchema }))),

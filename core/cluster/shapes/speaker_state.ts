@@ -322,7 +322,7 @@ const dhcpReportSchema: v.GenericSchema<unknown, DhcpReport> = v.object({
   ),
 } satisfies EntriesOf<DhcpReport>);
 
-const missingRightSchema = v.object({
+export const missingRightSchema = v.object({
   /** The verb as a Role names it, such as `list`. */
   verb: text,
   /** The plural name of the resource, with its subresource, such as `services/status`. */
