@@ -57,8 +57,8 @@ export const clusterRows = {
     severity: "info",
     isNotice: true,
     text: {
-      en: "the controller lacks a permission that the roles of MetalLB and of earlier releases do not have",
-      ko: "MetalLB나 이전 릴리스의 롤에는 없는 권한이 컨트롤러에 필요합니다",
+      en: "the controller lacks a permission for an optional feature. Services still get addresses",
+      ko: "컨트롤러에 부가 기능에 필요한 권한이 없습니다. 서비스는 계속 주소를 받습니다",
     },
   },
 } as const satisfies Record<string, ProblemRow>;
