@@ -4,16 +4,16 @@
  */
 import { heapStats } from "bun:jsc";
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { addressRecord } from "#core/ipam/mod.ts";
 import { resources } from "#k8s/mod.ts";
-import { VirtualCluster } from "./virtual/mod.ts";
+import { ownNamespace, VirtualCluster } from "./virtual/mod.ts";
 
 const each = 60;
 const cluster = new VirtualCluster();
 
 beforeAll(async () => {
   await cluster.prepare();
-  // The record of addresses keeps the last Service of each address. One round fills it for this pool.
-  await cluster.pool("pool", `10.0.0.1-10.0.0.${each}`);
+  await cluster.pool("pool", "10.0.0.0/24");
   await cluster.advertise();
   await cluster.startController();
   await cluster.startSpeaker();
@@ -77,20 +77,24 @@ test("no table, closure or promise is left after six rounds", async () => {
   // Plain objects are not counted: the API runs in the same process, and keeps the last 20,000 changes for
   // watches.
   const kinds = ["Map", "Set", "Function", "Promise", "AbortController"] as const;
-  const counts = () => {
+  const counts = async () => {
+    const { data } = await cluster.client.get(resources.configMaps, addressRecord.configMap, ownNamespace);
+    const remembered = data[addressRecord.key].match(/default\/svc-/g).length;
     cluster.writes.length = 0;
     Bun.gc(true);
     Bun.gc(true);
     const { objectTypeCounts } = heapStats();
+    // The record of addresses has one Set for each Service that it remembers.
+    objectTypeCounts.Set -= remembered;
     return Object.fromEntries(kinds.map((kind) => [kind, objectTypeCounts[kind] ?? 0]));
   };
   const rounds = 4;
   await round(1);
   await cluster.pass(3_700);
-  const before = counts();
+  const before = await counts();
   for (let number = 2; number < 2 + rounds; number++) await round(number);
   await cluster.pass(3_700);
-  const after = counts();
+  const after = await counts();
   // Anything kept per Service would add at least one for each.
   for (const kind of kinds) {
     const grown = ((after[kind] ?? 0) - (before[kind] ?? 0)) / (rounds * each);
