@@ -156,11 +156,13 @@ describe.skipIf(lacking !== undefined)(title, () => {
       };
       await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Service", metadata: { name }, spec }));
     }
-    const [local] = await eventually("all are announced", async () => {
+    const [local, ...movable] = await eventually("all are announced", async () => {
       const rows = await Promise.all(["local", ...others].map(service));
       return rows.every(({ announcers }) => announcers.length === 1) && rows;
     });
     const node = local?.announcers[0]?.node ?? "";
+    const moving = movable.filter(({ announcers }) => announcers[0]?.node === node).length;
+    expect(moving).toBeGreaterThan(0);
     // The other speakers read there which node failed.
     await eventually("its ServiceL2Status is written", async () =>
       (await cluster.kubectl("get", "servicel2statuses", "-A", "--no-headers")).includes(" local "),
@@ -172,7 +174,8 @@ describe.skipIf(lacking !== undefined)(title, () => {
     const rows = await eventually("the history has both", async () => {
       const page = await api<HistoryPage>("/history?group=announcements");
       const found = page.rows.filter(({ at, from }) => at >= since && from === node);
-      return found.some(({ kind }) => kind === "lost") && found;
+      const moved = found.reduce((sum, { kind, count }) => sum + (kind === "moved" ? count : 0), 0);
+      return moved >= moving && found.some(({ kind }) => kind === "lost") && found;
     });
     expect(rows.filter(({ kind }) => kind === "lost")).toMatchObject([{ count: 1, from: node }]);
     const successors = rows.filter(({ kind }) => kind === "moved").map(({ to }) => String(to));
