@@ -242,6 +242,15 @@ test.each([
   expect(withPreventable({ isUnobserved: true, outages: [] }, cluster.state).preventable).toEqual([]);
 });
 
+test("a Pod that Kubernetes has evicted from a dead node does not count as a second Pod", () => {
+  const endpoints = [
+    { addresses: ["x"], nodeName: "b", canServe: true, isTerminating: false },
+    { addresses: ["y"], nodeName: "c", canServe: false, isTerminating: true },
+  ];
+  const cluster = clusterWith({ report: lostC, events: [{ ...podNamed("web"), endpoints }] }).silence("c");
+  expect(advised(cluster)).toEqual(["only-pods"]);
+});
+
 test("a dead worker does not hide that the cluster has one server and one controller", () => {
   const events = [apiOn("b"), { type: "controllers", nodes: ["b"] }];
   const cluster = clusterWith({ pods: "ab", report: lostC, events }).silence("c");

@@ -13,10 +13,9 @@ const serverLabel = "node-role.kubernetes.io/control-plane";
 export function isRemedyInUse(state: ClusterState, cause: ForecastCause, service?: string): boolean {
   if (cause !== "only-pods") return clusterRemedies(state)[cause] === true;
   const { endpoints = [] } = state.services.get(service ?? "") ?? {};
-  return (
-    endpoints.some(({ nodeName = "" }) => absentNodes(state).has(nodeName)) &&
-    new Set(endpoints.map(({ nodeName }) => nodeName)).size > 1
-  );
+  // An evicted Pod stays in the endpoints beside its replacement until its node is back.
+  const nodes = endpoints.filter(({ isTerminating }) => !isTerminating).map(({ nodeName = "" }) => nodeName);
+  return nodes.some((node) => absentNodes(state).has(node)) && new Set(nodes).size > 1;
 }
 
 const clusterRemedies: OfState<Partial<Record<ForecastCause, boolean>>> = computed((state) => {
