@@ -89,8 +89,9 @@ async function powerCut(
   for (const name of Object.keys(causes))
     rows.push(await eventually(`the forecast of ${name}`, () => costOf(name), patienceMs, 2_000));
   const inside = { dns: { addresses: [dnsAddress], isDns: true }, cluster: { addresses: [clusterIp] } };
+  const survivor = nodes.findLast((each) => each !== node);
   const calls = rows.map(({ name }) =>
-    name in addresses ? { addresses: [addresses[name]] } : { ...inside[name], on: "node3" },
+    name in addresses ? { addresses: [addresses[name]] } : { ...inside[name], on: survivor },
   );
   await cluster.exec("client", "ip", "neighbour", "flush", "all");
   const callers = await callersOf(
