@@ -50,7 +50,9 @@ export function watchObjects({
     if (service === apiService)
       loop.send({ type: "apiServers", addresses: [...index.servingAddresses(service)] });
     if (service === webhookService) {
-      const unready = endpoints.flatMap(({ canServe, nodeName }) => (canServe ? [] : (nodeName ?? [])));
+      const unready = endpoints
+        .filter(({ canServe, isDeleted }) => !canServe && !isDeleted)
+        .flatMap(({ nodeName }) => nodeName ?? []);
       loop.send({ type: "controllers", nodes: [...readyNodes(endpoints)], unready });
     }
     const addresses = index.servingAddresses(service);

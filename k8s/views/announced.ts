@@ -274,9 +274,11 @@ function byNode(
     });
   }
   // A Pod that is not ready may still have connections.
-  for (const { nodeName } of endpoints)
-    if (nodeName !== undefined && !serving.has(nodeName))
-      serving.set(nodeName, { addresses: someAddress, nodeName, canServe: false });
+  for (const { nodeName, isDeleted } of endpoints) {
+    const known = serving.get(nodeName);
+    if (nodeName !== undefined && (!known || known.isDeleted))
+      serving.set(nodeName, { addresses: someAddress, nodeName, canServe: false, isDeleted });
+  }
   return {
     namespace,
     name,

@@ -148,7 +148,7 @@ const endpointSliceSchema = v.object({
   endpoints: listOf({
     addresses: texts,
     nodeName: text,
-    conditions: objectOf({ ready: flag, serving: flag }),
+    conditions: objectOf({ ready: flag, serving: flag, terminating: flag }),
     targetRef: objectOf({ kind: text }),
   }),
 });
@@ -164,8 +164,9 @@ export function endpointSliceView(object: KubeObject): EndpointSliceView {
       const isReady = conditions?.ready ?? true;
       const canServe = isReady || conditions?.serving === true;
       const isTerminating = (canServe && !isReady) || undefined;
+      const isDeleted = (!canServe && conditions?.terminating) || undefined;
       const isExternal = targetRef?.kind !== "Pod" || undefined;
-      return { addresses, canServe, nodeName: nodeName || undefined, isTerminating, isExternal };
+      return { addresses, canServe, nodeName: nodeName || undefined, isTerminating, isDeleted, isExternal };
     }),
   };
 }

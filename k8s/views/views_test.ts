@@ -376,6 +376,28 @@ describe("what a speaker keeps", () => {
       ["node3", true],
     ]);
   });
+
+  test("a node's entry is deleted only if all of its Pods are being deleted and serve no more", () => {
+    const endpoint = (nodeName: string, terminating: boolean, serving = false) => ({
+      addresses: ["10.1.0.1"],
+      nodeName,
+      conditions: { ready: false, serving, terminating },
+    });
+    const view = announcedSliceView({
+      metadata,
+      endpoints: [
+        endpoint("node1", true),
+        endpoint("node2", true),
+        endpoint("node2", false),
+        endpoint("node3", false),
+        endpoint("node3", true),
+        endpoint("node4", true, true),
+      ],
+    });
+    expect(view.endpoints.filter(({ isDeleted }) => isDeleted).map(({ nodeName }) => nodeName)).toEqual([
+      "node1",
+    ]);
+  });
 });
 
 test("labels named prototype and constructor are kept, so selectors find them", () => {

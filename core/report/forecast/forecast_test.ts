@@ -244,8 +244,8 @@ test.each([
 
 test("a Pod that Kubernetes has evicted from a dead node does not count as a second Pod", () => {
   const endpoints = [
-    { addresses: ["x"], nodeName: "b", canServe: true, isTerminating: false },
-    { addresses: ["y"], nodeName: "c", canServe: false, isTerminating: true },
+    { addresses: ["x"], nodeName: "b", canServe: true },
+    { addresses: ["y"], nodeName: "c", canServe: false, isDeleted: true },
   ];
   const cluster = clusterWith({ report: lostC, events: [{ ...podNamed("web"), endpoints }] }).silence("c");
   expect(advised(cluster)).toEqual(["only-pods"]);

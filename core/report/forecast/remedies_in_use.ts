@@ -13,8 +13,7 @@ const serverLabel = "node-role.kubernetes.io/control-plane";
 export function isRemedyInUse(state: ClusterState, cause: ForecastCause, service?: string): boolean {
   if (cause !== "only-pods") return clusterRemedies(state)[cause] === true;
   const { endpoints = [] } = state.services.get(service ?? "") ?? {};
-  // An evicted Pod stays in the endpoints beside its replacement until its node is back.
-  const nodes = endpoints.filter(({ isTerminating }) => !isTerminating).map(({ nodeName = "" }) => nodeName);
+  const nodes = endpoints.filter(({ isDeleted }) => !isDeleted).map(({ nodeName = "" }) => nodeName);
   return nodes.some((node) => absentNodes(state).has(node)) && new Set(nodes).size > 1;
 }
 
