@@ -8,9 +8,10 @@ export const memoryRecommendedMi = { controller: 192, speaker: 256 } as const;
 
 /**
  * The smallest memory limits, in MiB, with which the containers work. They hold a container's data, but the kernel may
- * evict its code again and again. The check before an upgrade compares a cluster's limits with them.
+ * evict its code again and again. The controller's data includes a full record of former addresses. The check before an
+ * upgrade compares a cluster's limits with them.
  */
-export const memoryMinimumMi = { controller: 64, speaker: 80, speakerWithNetAdmin: 100 } as const;
+export const memoryMinimumMi = { controller: 128, speaker: 80, speakerWithNetAdmin: 100 } as const;
 
 /** Converts a Kubernetes quantity, such as 100Mi or 50m, to a plain number. */
 export function amountOf(quantity: string): number {

@@ -459,6 +459,12 @@ describe("limits that were chosen for MetalLB", () => {
     const all = codes({ daemonSets: [metallbSpeaker({ limits })] });
     expect(all.filter((code) => code.startsWith("limit."))).toEqual(expected);
   });
+
+  test("a controller needs room for a full record of former addresses", () => {
+    const codesAt = (memory: string) => codes({ deployments: [metallbController({ limits: { memory } })] });
+    expect(codesAt("100Mi")).toContain("limit.memory");
+    expect(codesAt("128Mi")).not.toContain("limit.memory");
+  });
 });
 
 describe("a Helm release", () => {
