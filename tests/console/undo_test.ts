@@ -150,7 +150,9 @@ describe("the history of changes", () => {
 
     const before = await stored(pools, "first");
     await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
-    const [outage] = await eventually("the outage", async () => (await edits())[0].outages);
+    const outage = await eventually("the outage of both Services", async () =>
+      (await edits())[0].outages?.find(({ count }) => count === 2),
+    );
     expect(outage).toMatchObject({ kind: "released", count: 2 });
     const [entry] = await entries("group=configuration");
     expect(seen(entry)).toContain("Outages that it caused");
