@@ -72,7 +72,10 @@ export interface EndpointView {
   readonly canServe: boolean;
   /** The endpoint still serves, but is no longer ready, because its Pod is being deleted. */
   readonly isTerminating?: true;
-  /** Its Pod is being deleted, and serves no more. A Pod that was evicted from a dead node stays so until the node is back. */
+  /**
+   * The endpoint is terminating and no longer serving. A Pod that was evicted from a dead node keeps such an endpoint
+   * until the node returns.
+   */
   readonly isDeleted?: true;
   /** Caches keep one entry for each node of a slice: the number of endpoints that it stands for, if that is not 1. */
   readonly count?: number;
