@@ -39,6 +39,8 @@ const rounds: (keyof typeof faults)[][] = [
   ["update", "repeated"],
   ["silent-2", "reboot"],
 ];
+/** This is below the controller's smallest limit, which must also hold a full record of former addresses. */
+const controllerDataMaxMi = 64;
 const pageBytes = 4_096;
 const settleMs = 8_000;
 const limitMs = 25 * 60_000;
@@ -118,7 +120,7 @@ async function expectNoKill({ name }: Fault): Promise<void> {
 async function expectMemoryFits({ name }: Fault, speakerMinimumMi: number): Promise<void> {
   for (const [part, minimumMi] of Object.entries({
     speaker: speakerMinimumMi,
-    controller: memoryMinimumMi.controller,
+    controller: controllerDataMaxMi,
   })) {
     const { peakMi, dataMi, rereadMi } = await memoryOf(part);
     // A limit evicts nothing until it is reached. Refaults below it have their cause outside of the container.
