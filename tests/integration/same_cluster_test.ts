@@ -232,7 +232,7 @@ async function visit(program: readonly string[], { files, flags = [], env, isInP
     mkdirSync(dirname(join(home, name)), { recursive: true });
     writeFileSync(join(home, name), typeof content === "string" ? content : JSON.stringify(content));
   }
-  witnesses.seen.clear();
+  witnesses.forgetVisits();
   const wrapper = isInPod ? ["unshare", "-m", "sh", "-c", asPod, "sh"] : [];
   const child = Bun.spawn([...wrapper, ...program, "get", "services", ...flags], {
     cwd: home,

@@ -25,6 +25,7 @@ export class Witnesses {
   /** A line for each different visit, in the order of their first times. */
   readonly seen = new Set<string>();
   readonly #servers: Server[] = [];
+  readonly #connections: Socket[] = [];
 
   /** The file `refused` appears in `folder` when a server has refused a token. */
   constructor(private readonly folder: string) {}
@@ -98,6 +99,12 @@ export class Witnesses {
     });
   }
 
+  /** Also ends the connections, because a program that has exited can leave a request in them that nobody has read yet. */
+  forgetVisits(): void {
+    for (const connection of this.#connections.splice(0)) connection.destroy();
+    this.seen.clear();
+  }
+
   close(): void {
     for (const server of this.#servers) server.close();
   }
@@ -115,6 +122,8 @@ export class Witnesses {
 
   async #listen(server: Server): Promise<string> {
     this.#servers.push(server);
+    for (const event of ["connection", "secureConnection"])
+      server.on(event, (connection: Socket) => this.#connections.push(connection));
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
