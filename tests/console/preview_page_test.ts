@@ -1,4 +1,5 @@
 /** The one preview, for each kind of change in a cluster with hundreds of Services. */
+// @lane quiet: a preview stops after 3 s, however little CPU time it has got.
 import { afterAll, beforeAll, describe, expect } from "bun:test";
 import type { Page } from "playwright-core";
 import { ownProtocolLevel } from "#core/cluster/mod.ts";
