@@ -338,8 +338,9 @@ export class ClusterState {
       this.#settleAt = Math.min(this.#settleAt, at);
     }
     const { services: aged = none } = this.#storeOptional(() => ({ services: [...this.#agedEndpoints()] }));
+    const losing = this.#allocations.allocator.record.memory.takeChangedLosses();
     const changed = new Set<string>();
-    for (const service of [...services, ...aged, ...decided.map(({ service }) => service)])
+    for (const service of [...services, ...aged, ...losing, ...decided.map(({ service }) => service)])
       this.skipped.attempt("record", service, () => this.#update(service, changed));
     return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten, isSettled };
   }

@@ -49,6 +49,7 @@ export class AddressMemory {
   readonly #records = new Map<AddressText, AddressUse>();
   /** Each pool's addresses that cool down, in the order in which they stop. */
   readonly #cooling = new Map<PoolState, Set<AddressUse>>();
+  #changedLosses = new Set<string>();
 
   /** `recordOf` returns the record of an address in its pool, or a new one. It returns undefined if no pool has the address. */
   constructor(private readonly recordOf: (address: IpAddress) => AddressUse | undefined) {}
@@ -100,6 +101,16 @@ export class AddressMemory {
       this.#entries.set(text, { ...entry, lostFrom });
       this.revision++;
     }
+  }
+
+  /**
+   * Returns the Services whose lost address has been learnt or forgotten since the last call. Their own decisions stay the same
+   * when a stored record is read, or when another Service takes that address.
+   */
+  takeChangedLosses(): Iterable<string> {
+    const changed = this.#changedLosses;
+    if (changed.size > 0) this.#changedLosses = new Set();
+    return changed;
   }
 
   replace(entries: Iterable<Remembered>): void {
@@ -156,6 +167,7 @@ export class AddressMemory {
     if (entry.services.length === 0) return;
     this.#entries.set(text, entry);
     for (const service of entry.services) addTo(this.#byService, service, text);
+    this.#noteLosses(entry);
   }
 
   #forget(text: AddressText): void {
@@ -165,6 +177,11 @@ export class AddressMemory {
     this.#unplace(text);
     this.#entries.delete(text);
     for (const service of entry.services) removeFrom(this.#byService, service, text);
+    this.#noteLosses(entry);
+  }
+
+  #noteLosses({ services, lostFrom }: Remembered): void {
+    if (lostFrom !== undefined) for (const service of services) this.#changedLosses.add(service);
   }
 
   /** Makes the address's pool treat it as released. */

@@ -48,6 +48,24 @@ describe("a Service that has lost its address", () => {
     expect(reasonText(problems[0].why)).toBe(text);
   });
 
+  test.each([
+    ["another Service takes the address", "leader", (it) => it.service("cart", { namespace: "shop" })],
+    ["a standby reads the record", "standby", (it) => it.send({ type: "addressRecord", entries: [] })],
+  ])("is reported afresh when %s", (_, role, change) => {
+    const problemOf = ({ state }) => overview(state).problems.map(({ code }) => code)[0];
+    const lost = () =>
+      leading(pool("lan", "192.0.2.1/32"))
+        .speaker("node1")
+        .service("web")
+        .configure(pool("lan", "192.0.2.1/32", forShop), l2)
+        .service("web")
+        .send({ type: "role", role })
+        .pass(3_000);
+    const watched = lost();
+    expect(problemOf(watched)).toBe("service.address-lost");
+    expect(overview(change(watched).state).problems).toEqual(overview(change(lost()).state).problems);
+  });
+
   test("only waits once it has been created again", () => {
     const cluster = leading(lan, team).service("web").configure(team, l2).service("web", { uid: "new" });
     expect(overview(cluster.state).services).toMatchObject({ pending: 1, lost: undefined });
