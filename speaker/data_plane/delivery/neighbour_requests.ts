@@ -14,7 +14,14 @@ import {
   readNeighbourFrame,
   solicitedNodeGroup,
 } from "#core/l2/mod.ts";
-import { addressToBytes, type Family, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
+import {
+  addressToBytes,
+  type Family,
+  type IpAddress,
+  type Mac,
+  parseAddress,
+  parseAddresses,
+} from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   arpFilter,
@@ -43,6 +50,8 @@ interface Listener extends Source {
   readonly socket: PacketSocket;
   readonly groups: Ipv6Groups;
   readonly budget: ArpBudget | undefined;
+  /** The addresses whose frames pass the socket's filter. */
+  passing: ReadonlySet<IpAddress["value"]>;
 }
 
 interface OpenRequest {
@@ -106,6 +115,7 @@ export class NeighbourRequests {
   ): void {
     let open = 1;
     const done = (at: SteadyMs): void => (--open === 0 ? reply(replies, at) : undefined);
+    const asked = parseAddresses(destinations.map(({ address }) => address));
     const replies = destinations.map((destination) => {
       const counts = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
       const link = this.#links.find(({ name }) => name === destination.from);
@@ -114,7 +124,7 @@ export class NeighbourRequests {
       if (!from || this.#open.size >= openMax) return counts;
       this.#guarded(now, () => {
         const listener = this.#listenerOn(link, address.family);
-        this.#listen(listener, [address]);
+        this.#listen(listener, asked);
         this.#open.add({
           destination,
           address,
@@ -226,6 +236,7 @@ export class NeighbourRequests {
       socket,
       groups,
       budget: this.budgets.of(link.mac, family),
+      passing: new Set(),
       fd: socket.fd,
       serve: (now) => this.#serve(listener, now),
     };
@@ -234,12 +245,16 @@ export class NeighbourRequests {
     return listener;
   }
 
+  /** The kernel compiles each filter anew, so it is replaced only for a further address, and when the last request has ended. */
   #listen(listener: Listener, more: readonly IpAddress[]): void {
-    const { socket, family, link } = listener;
+    const { socket, family, link, passing } = listener;
     const all = [...this.#open, ...this.#watched]
       .flatMap((each) => (each.listener === listener ? each.address : []))
-      .concat(more);
+      .concat(more.filter((address) => address.family === family));
+    const wanted = new Set(all.map(({ value }) => value));
+    if (wanted.size > 0 ? wanted.isSubsetOf(passing) : passing.size === 0) return;
     socket.attach(neighbourFilter(link.index, family, all));
+    listener.passing = wanted;
   }
 
   #guarded(now: SteadyMs, work: () => void): void {
