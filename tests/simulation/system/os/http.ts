@@ -1,4 +1,5 @@
 /** `fetch` and `Bun.serve` on the simulated TCP. Messages travel as objects, one request per connection. */
+import { gunzipSync } from "node:zlib";
 import { listen, socketError, TcpSocket } from "./tcp.ts";
 
 export interface HttpRequest {
@@ -70,8 +71,12 @@ export function listenHttp(
   });
 }
 
+/** The API server compresses a long list, and a real `fetch` unpacks it. */
 export async function respond(socket: HttpSocket, response: Response): Promise<void> {
-  socket.write({ status: response.status, headers: response.headers, body: await response.text() });
+  const { status, headers } = response;
+  const isCompressed = headers.get("Content-Encoding") === "gzip";
+  const body = isCompressed ? gunzipSync(await response.bytes()).toString() : await response.text();
+  socket.write({ status, headers, body });
   socket.close();
 }
 
