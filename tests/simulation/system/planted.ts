@@ -90,7 +90,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** One namespace's failure moves an address that another shares. */
   "moving-sharer": {
     breaks: "moves-alone",
-    seed: 48,
+    seed: 24,
     file: "core/delivery/failures.ts",
     find: "this.services.filter(moves)",
     replace: "this.services",
