@@ -33,6 +33,7 @@
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Batch, type BatchPart, type CheckAttempt, type CheckRequest } from "./batch.ts";
+import { BroadcastQuota } from "./broadcast_quota.ts";
 import { CpuBudget } from "./cpu_budget.ts";
 import { linkAttempt } from "./link_attempt.ts";
 import { type Depth, nodeAttempt } from "./node_attempt.ts";
@@ -68,8 +69,6 @@ const graceMs = 15_000;
 const changedMs = 5_000;
 /** How many attempts may begin at the start of an interval and in each step within it, and how many may run at once. */
 const most = { interval: 80, step: 16, running: 128 };
-/** The limit of attempts by ARP or NDP in one interval, because every host on the link receives their requests. */
-const broadcastsMax = 4;
 /** The time between two attempts by ARP or NDP while another host uses the address. They show when the conflict is over. */
 const conflictGapMs = 5_000;
 /** Urgent targets do not wait for the next interval. Their attempts begin in steps that are at least this far apart. */
@@ -111,7 +110,7 @@ export class CheckTable {
   /** When the next urgent target is due. */
   #urgentAt: SteadyMs = Infinity;
   #intervals = 0;
-  #broadcasts = 0;
+  readonly #broadcasts = new BroadcastQuota();
   #isAlarmed = false;
   #cpu: CpuBudget | undefined;
 
@@ -236,7 +235,7 @@ export class CheckTable {
   *#routine(now: SteadyMs): Generator<CheckTarget | undefined> {
     this.#intervalAt = now + checkIntervalMs;
     this.#intervals++;
-    this.#broadcasts = 0;
+    this.#broadcasts.renew(this.targets);
     const passing = [...this.targets].filter(
       (target) => target.path === "node" && target.state === "answers" && !target.last?.isOwn,
     );
@@ -270,7 +269,7 @@ export class CheckTable {
   #due(isInterval: boolean, now: SteadyMs): CheckTarget[] {
     const waiting = [...this.targets].filter((target) =>
       target.path === "link"
-        ? this.#broadcasts < broadcastsMax && target.dueAt <= now
+        ? target.dueAt <= now && this.#broadcasts.allows(target)
         : (isInterval && target.dueAt <= now) || isUrgent(target),
     );
     const due = waiting
@@ -286,8 +285,8 @@ export class CheckTable {
         Math.max(Number(isInterval), this.#affordable(now)),
       ),
     );
-    const mayBegin = ({ path }: CheckTarget): boolean =>
-      path !== "link" || this.#broadcasts++ < broadcastsMax;
+    const mayBegin = (target: CheckTarget): boolean =>
+      target.path !== "link" || this.#broadcasts.take(target);
     const chosen = new Set(
       roundRobin(due, ({ service }) => namespaceOf(service))
         .values()

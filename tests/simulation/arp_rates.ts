@@ -21,6 +21,9 @@ export interface ArpRates {
   /** The fewest gratuitous requests, and replies, that an address has got from that node. */
   readonly requests: number;
   readonly replies: number;
+  /** The requests for the addresses that are not gratuitous, as those of the delivery check, and how many more they are than the answers. */
+  readonly checks: number;
+  readonly unansweredChecks: number;
 }
 
 const [situation = "", count = "1", seed = "1"] = process.argv.slice(2);
@@ -115,13 +118,18 @@ const { failure } = await play(scenario, undefined, async (world, _, startPods) 
 
 const secondOf = ({ node, atMs }: (typeof sent)[number]) =>
   sent.filter((each) => each.node === node && each.atMs >= atMs && each.atMs < atMs + 1_000);
-const gratuitous = addresses.map((address) => {
-  const number = address.split(".").reduce((sum, octet) => 256 * sum + Number(octet), 0);
-  return sent.filter(
+const numbers = addresses.map((address) =>
+  address.split(".").reduce((sum, octet) => 256 * sum + Number(octet), 0),
+);
+const gratuitous = numbers.map((number) =>
+  sent.filter(
     ({ node, arp }) =>
       node === (announcer ?? node) && arp.senderAddress === number && arp.targetAddress === number,
-  );
-});
+  ),
+);
+const others = sent.map(({ arp }) => arp).filter((arp) => arp.senderAddress !== arp.targetAddress);
+const checks = others.filter(({ targetAddress }) => numbers.includes(targetAddress));
+const answers = others.filter(({ senderAddress }) => numbers.includes(senderAddress));
 const fewest = (operation: number) =>
   Math.min(...gratuitous.map((frames) => frames.filter(({ arp }) => arp.operation === operation).length));
 const rates: ArpRates = {
@@ -130,5 +138,7 @@ const rates: ArpRates = {
   announcedMs: Math.round(Math.max(...gratuitous.map(([first]) => (first?.atMs ?? Infinity) - beganAtMs))),
   requests: fewest(arpOperation.request),
   replies: fewest(arpOperation.reply),
+  checks: checks.length,
+  unansweredChecks: checks.length - answers.length,
 };
 process.stdout.write(`${JSON.stringify(rates)}\n`);

@@ -55,8 +55,13 @@ test("eight new addresses do not wait, because MetalLB exceeds the limit with th
 });
 
 if (isAll)
-  test("at rest, the limit holds while 120 addresses are checked and refreshed", async () => {
-    const { peak, requests, replies } = await ratesOf("rest", 120);
-    expect(peak).toBeLessThanOrEqual(15);
-    expect(Math.min(requests, replies)).toBeGreaterThanOrEqual(1);
-  });
+  test.each([120, 250])(
+    "at rest, the limit holds while %d addresses are checked and refreshed",
+    async (addresses) => {
+      const { peak, requests, replies, checks, unansweredChecks } = await ratesOf("rest", addresses);
+      expect(peak).toBeLessThanOrEqual(15);
+      expect(Math.min(requests, replies)).toBeGreaterThanOrEqual(1);
+      expect(checks).toBeGreaterThanOrEqual(4 * addresses);
+      expect(unansweredChecks).toBeLessThan(checks / 10);
+    },
+  );
