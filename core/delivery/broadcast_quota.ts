@@ -2,7 +2,7 @@ import { type CheckTarget, isIpv6 } from "./target.ts";
 
 /** The limit of attempts by ARP or NDP in one interval, because every host on the link receives their requests. */
 const broadcastsMax = 4;
-/** The refreshes of this many IPv4 addresses need as much of the interface's budget as one attempt in each interval. */
+/** The refreshes of this many IPv4 addresses take one frame a second from the budget, so the node makes one attempt fewer. */
 const addressesPerAttempt = 60;
 /** Refreshes leave room in the budget for this many attempts, however many addresses there are. */
 const arpAttemptsMin = 2;
