@@ -209,16 +209,20 @@ export function wasIsolated(
   reporter: string,
   { at, from, to = "" }: Pick<HistoryEntry, "at" | "from" | "to">,
 ): boolean {
-  const absencesOf = (node: string, afterMs: number): Absence[] =>
-    (speakers.announcers.stateOf(node)?.absences ?? []).filter(({ startedAt, endedAt = Infinity }) =>
-      covers({ startedAt, endedAt }, at, 0, afterMs),
-    );
+  const absencesOf = (node: string): readonly Absence[] => speakers.announcers.stateOf(node)?.absences ?? [];
+  const isAtMove = ({ startedAt, endedAt = Infinity }: Absence, beforeMs = 0, afterMs = 0): boolean =>
+    covers({ startedAt, endedAt }, at, beforeMs, afterMs);
+  // The worker thread takes a lost node's addresses over before the main thread notes that node's absence.
+  const lost = absencesOf(reporter).filter((absence) =>
+    isAtMove(
+      absence,
+      absence.node === from ? reportsArriveWithinMs : 0,
+      from === reporter ? reportsArriveWithinMs : 0,
+    ),
+  );
   const isFault = ({ node, startedAt }: Absence): boolean =>
     faults.some(
       (fault) => fault.kind !== "split" && fault.nodes[0] === node && beganWithin(fault, startedAt),
     );
-  return (
-    !absencesOf(reporter, from === reporter ? reportsArriveWithinMs : 0).every(isFault) ||
-    absencesOf(to, 0).some(({ node }) => node === reporter)
-  );
+  return !lost.every(isFault) || absencesOf(to).some((each) => each.node === reporter && isAtMove(each));
 }

@@ -56,6 +56,14 @@ test("a node's own report of a move does not count if the new node has missed it
   expect(["a", "c"].map(isDropped)).toEqual([true, false]);
 });
 
+test("a cut-off speaker's takeover does not count although it has noted the other node's absence only afterwards", () => {
+  const reports = reportsOf({ a: "b", b: "ac", c: "b" });
+  const { startedAt } = reports[1].absences[0];
+  const isDropped = (reporter: string, from: string) =>
+    wasIsolated(recordOf(reports), stateOf(reports), reporter, { at: startedAt - 2, from, to: reporter });
+  expect([isDropped("b", "a"), isDropped("a", "b")]).toEqual([true, false]);
+});
+
 test("only the speaker that was cut off is not believed, and only for that time", () => {
   const reports = reportsOf({ a: "b", b: "ac", c: "b" });
   const at = (at: number) =>
