@@ -201,7 +201,8 @@ export function withEarlierMoves(fault: Fault, earlier: readonly Fault[]): Fault
 /**
  * Whether a speaker was isolated when it reported a move of an address, so that the move happened only in its own view. That is
  * the case if it had lost a node for which the record has no fault, or none yet. Just after its return, an isolated speaker also
- * reports that it gives back addresses that it never really had. And if the new node has missed the speaker, that node reports the move.
+ * reports that it gives back addresses that it never really had. And if the new node has missed the speaker, that node reports the move,
+ * unless it was cut off itself.
  */
 export function wasIsolated(
   { faults }: IncidentRecord,
@@ -220,9 +221,14 @@ export function wasIsolated(
       from === reporter ? reportsArriveWithinMs : 0,
     ),
   );
-  const isFault = ({ node, startedAt }: Absence): boolean =>
+  const isFaultOf = (node: string, { startedAt }: Absence): boolean =>
     faults.some(
       (fault) => fault.kind !== "split" && fault.nodes[0] === node && beganWithin(fault, startedAt),
     );
-  return !lost.every(isFault) || absencesOf(to).some((each) => each.node === reporter && isAtMove(each));
+  return (
+    !lost.every((absence) => isFaultOf(absence.node, absence)) ||
+    absencesOf(to).some(
+      (absence) => absence.node === reporter && isAtMove(absence) && !isFaultOf(to, absence),
+    )
+  );
 }

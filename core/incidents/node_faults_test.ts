@@ -64,6 +64,13 @@ test("a cut-off speaker's takeover does not count although it has noted the othe
   expect([isDropped("b", "a"), isDropped("a", "b")]).toEqual([true, false]);
 });
 
+test("a handover to a node that was cut off counts although that node still misses the others", () => {
+  const reports = reportsOf({ a: "b", b: "ac", c: "b" });
+  for (const absence of reports[1].absences) absence.endedAt += 500;
+  const move = { at: 140_100, from: "a", to: "b" };
+  expect(wasIsolated(recordOf(reports), stateOf(reports), "a", move)).toBe(false);
+});
+
 test("only the speaker that was cut off is not believed, and only for that time", () => {
   const reports = reportsOf({ a: "b", b: "ac", c: "b" });
   const at = (at: number) =>
