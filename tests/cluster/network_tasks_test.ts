@@ -3,7 +3,7 @@
 import { expect, test } from "bun:test";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { during, forgetUnanswered, neighbourFor, until, untilAnswered, untilSaid } from "./harness/client.ts";
+import { during, neighbourFor, until, untilAnswered, untilSaid } from "./harness/client.ts";
 import { documented, shellBlocks } from "./harness/docs.ts";
 import { onLan } from "./harness/every_feature.ts";
 import { apply, drainable, metallb } from "./harness/objects.ts";
@@ -136,7 +136,6 @@ onCluster(
       await untilAnswered(address);
       await until("node2 announces the address", async () => (await neighbourFor(address)) === "node2");
       await untilSaid("status", "Failover without a delay");
-      await forgetUnanswered();
       // The next boot has the usual MAC address.
       afterTest(() => cluster.stop("node2").then(() => cluster.start("node2")));
       const requests = await during([address], async () => {

@@ -1,15 +1,7 @@
 // @lane cluster
 /** docs/maintenance.md: with the profile, `kubectl drain` is all that a reboot needs. */
 import { expect, test } from "bun:test";
-import {
-  during,
-  expectNoCut,
-  forgetUnanswered,
-  holding,
-  neighbourFor,
-  until,
-  untilSaid,
-} from "./harness/client.ts";
+import { during, expectNoCut, holding, neighbourFor, until, untilSaid } from "./harness/client.ts";
 import { plannedReboot } from "./harness/drill.ts";
 import { allNodes, onLan, untilPodsAnswer } from "./harness/every_feature.ts";
 import { drainable, dualStackService, metallb } from "./harness/objects.ts";
@@ -52,7 +44,6 @@ onCluster("planned reboots", { rights: "profile", objects, proxyMode: "iptables"
     afterTest(() => cluster.kubectl("uncordon", ...nodes));
     await untilAllServe();
     await untilSaid("status", "Failover without a delay");
-    await forgetUnanswered();
     const before = await repeatedSyns();
     const note = async (step: string): Promise<void> =>
       console.log(

@@ -11,7 +11,6 @@ import {
   addressesOfService,
   ask,
   during,
-  forgetUnanswered,
   neighbourFor,
   nextHopsFor,
   until,
@@ -133,7 +132,6 @@ async function withoutAlarm(work: () => Promise<unknown>): Promise<void> {
 
 async function withoutLoss(addresses: string[], work: () => Promise<unknown>): Promise<void> {
   for (const address of addresses) await untilAnswered(address);
-  await forgetUnanswered();
   const results = await during(addresses, work);
   const losses = Object.entries(results).filter(
     ([, { answered, failed, cut }]) => !answered || failed || cut,

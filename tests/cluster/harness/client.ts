@@ -95,17 +95,27 @@ export function untilRoutedTo(count: number, addresses: readonly string[]): Prom
   );
 }
 
+type PingOptions = Parameters<typeof whilePinging>[3];
+
 /** New connections to each address during the work. The patience covers a busy machine and a repeated SYN. */
 export async function during(
   addresses: string[],
   work: () => Promise<unknown>,
-  options: Parameters<typeof whilePinging>[3] = { everyMs: 100, patienceMs: 10_000 },
+  options: PingOptions = { everyMs: 100, patienceMs: 10_000 },
 ): Promise<Record<string, Pinged>> {
-  const [address, ...others] = addresses;
+  await forgetUnanswered();
+  return await whilePingingAll(addresses, work, options);
+}
+
+async function whilePingingAll(
+  [address, ...others]: string[],
+  work: () => Promise<unknown>,
+  options: PingOptions,
+): Promise<Record<string, Pinged>> {
   if (address === undefined) return work().then(() => ({}));
   let results = {};
   const rest = async (): Promise<void> => {
-    results = await during(others, work, options);
+    results = await whilePingingAll(others, work, options);
   };
   const pinged = await whilePinging(cluster, address, rest, options);
   return { [address]: pinged, ...results };
