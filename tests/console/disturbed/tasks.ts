@@ -177,8 +177,10 @@ export const tasks: Record<string, { routes: string[]; prepare: Preparation }> =
         },
         spec: { ipAddressPools: [name] },
       });
+      // The page refreshes itself, so it may show the result of a test whose answer was lost.
+      const commit = /^Test (an address|again)$/;
       return {
-        ...{ path: `/setup/test?pool=${name}`, commit: "Test an address", says: "Tested at", writes: 0 },
+        ...{ path: `/setup/test?pool=${name}`, commit, says: "Tested at", writes: 0 },
         isStored: () => stored(cluster, "ipAddressPools", name),
       };
     },
