@@ -129,7 +129,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
       "component=controller",
     );
     await untilRolledOut();
-    await untilProblemsAre([]);
+    // Only the new controller reports this notice. Until it leads, the status shows the old one's report.
+    await untilProblemsAre(["right.missing-optional"]);
 
     await terminal().run(install);
     await untilRolledOut();
