@@ -97,9 +97,11 @@ describe.skipIf(noBrowser !== undefined)(`a disturbed console${noBrowser ? ` (${
 
   /** Lets `send` confirm the task. The page must then agree with the API server, which has got each write once. */
   async function finish(task: Task, send = (commit: Locator) => commit.click()): Promise<void> {
+    // This wait spans all steps of `send`, each of which has the page's usual limit.
+    const limit = { timeout: 40_000 };
     const answered = task.says
-      ? page.locator("main").getByText(task.says).first().waitFor()
-      : page.waitForEvent("download");
+      ? page.locator("main").getByText(task.says).first().waitFor(limit)
+      : page.waitForEvent("download", limit);
     await Promise.all([answered, send(button(task.commit))]);
     await page.locator("form[aria-busy]").waitFor({ state: "detached" });
     expect(
