@@ -39,8 +39,10 @@ function setStreamState(state, heardAt = 0) {
 }
 
 /** The login page leads back here. If that would lose input, the banner asks for the new token instead. */
-function endLogin(mustStay = hasInput()) {
+function endLogin() {
   if (isLoggingOut) return;
+  // A form that is on its way may have ended the login itself, and a refresh can get its answer first.
+  const mustStay = hasInput() || document.querySelector("form[aria-busy]") !== null;
   if (!mustStay && trouble !== "expired") return location.reload();
   trouble = "expired";
   showLive();
@@ -118,7 +120,7 @@ document.addEventListener("htmx:after:request", (event) => {
   const isForeign = !ctx.text.includes('id="main"');
   if (status === 401 || (status === 403 && isForeign)) {
     event.preventDefault();
-    return endLogin(hasInput() || ctx.request.method === "POST");
+    return endLogin();
   }
   if (isRefresh) return status < 500 ? refreshed(ctx.sourceElement) : requestFailed(ctx);
   // The server has refused a form without reading it, or a proxy has not reached it, so only this page has the input.

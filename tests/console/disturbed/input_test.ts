@@ -1,5 +1,5 @@
 /** Every form of the console keeps what the user has typed. */
-import { describe, setDefaultTimeout } from "bun:test";
+import { describe, expect, setDefaultTimeout } from "bun:test";
 import { forgetInput, noBrowser, test } from "../browser.ts";
 import { type Task, tasks } from "./tasks.ts";
 import { useVisitor } from "./visitor.ts";
@@ -48,6 +48,23 @@ describe.skipIf(noBrowser !== undefined)(`a user's input${noBrowser ? ` (${noBro
         await commit.click();
       });
     });
+  });
+
+  test("a form that is on its way keeps its input if a refresh learns first that the login has expired", async () => {
+    const { site, page } = visitor;
+    const task = await visitor.begin("create a Service");
+    site.expire(visitor.token);
+    const answer = Promise.withResolvers<void>();
+    site.beforeAnswer = async () => {
+      await site.cluster.service(`other-${visitor.runs}`);
+      await answer.promise;
+    };
+    await visitor.button(task.preview ?? task.commit).click();
+    await page.getByLabel("New token").waitFor();
+    expect(await page.locator("form[aria-busy]").count()).toBe(1);
+    answer.resolve();
+    await page.locator("form[aria-busy]").waitFor({ state: "detached" });
+    await visitor.expectInput(task);
   });
 
   test("the setup keeps its input through the choice of the protocol", async () => {

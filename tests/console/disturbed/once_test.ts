@@ -14,7 +14,7 @@ describe.skipIf(noBrowser !== undefined)(`a repeated form${noBrowser ? ` (${noBr
       const { site, page } = visitor;
       const task = await visitor.begin(name);
       await visitor.openPreview(task);
-      site.delayMs = 400;
+      site.beforeAnswer = () => Bun.sleep(400);
       await visitor.finish(task, async (commit) => {
         const { x, y } = await commit.scrollIntoViewIfNeeded().then(() => commit.boundingBox());
         await page.mouse.dblclick(x + 5, y + 5);

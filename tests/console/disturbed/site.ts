@@ -7,8 +7,8 @@ import { rbac } from "../../support/rbac.ts";
 export class Site {
   /** The writes of the users, as method, path and the name of a new object. Dry runs are left out. */
   writes: string[] = [];
-  /** Answers to forms come this late, so that a second click meets the first request. */
-  delayMs = 0;
+  /** The answer to a form waits for this, so that a second click or a refresh meets the form on its way. */
+  beforeAnswer: (() => Promise<void>) | undefined;
   /** The next form is carried out, but its answer does not arrive. */
   losesAnswer = false;
   #proxy: Bun.Server<undefined>;
@@ -104,7 +104,7 @@ export class Site {
     const sent = isForm ? { body: await request.arrayBuffer() } : { signal };
     const answer = await fetch(url, { method, headers, ...sent, redirect: "manual", decompress: false });
     if (!isForm) return answer;
-    await Bun.sleep(this.delayMs);
+    await this.beforeAnswer?.();
     if (!this.losesAnswer) return answer;
     this.losesAnswer = false;
     return new Response("Gateway Timeout", { status: 504 });

@@ -23,7 +23,7 @@ export class Visitor {
     const { site, page } = this;
     const task = await tasks[name].prepare(site.cluster, ++this.runs);
     this.token = site.newUser(`admin-${this.runs}`);
-    Object.assign(site, { writes: [], delayMs: 0, losesAnswer: false });
+    Object.assign(site, { writes: [], beforeAnswer: undefined, losesAnswer: false });
     await page.goto("about:blank");
     await page.context().clearCookies();
     await page.goto(`${site.origin}/login?token=${this.token}`);
